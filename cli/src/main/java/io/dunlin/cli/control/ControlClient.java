@@ -40,13 +40,17 @@ public final class ControlClient implements AutoCloseable {
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    private final SocketChannel channel;
-    private final LineChannel lines;
+    private final Path path;
     private final Duration notice;
     private final Duration patience;
 
-    private ControlClient(SocketChannel channel, Duration notice, Duration patience) {
-        this.channel = channel;
+    private volatile SocketChannel channel;
+    private volatile LineChannel lines;
+    private boolean hasAsked;
+
+    private ControlClient(Path path, Duration notice, Duration patience) throws IOException {
+        this.path = path;
+        this.channel = open(path);
         this.notice = notice;
         this.patience = patience;
         this.lines = new LineChannel(channel, LONGEST_ANSWER);
@@ -62,6 +66,10 @@ public final class ControlClient implements AutoCloseable {
     }
 
     static ControlClient connect(Path path, Duration notice, Duration patience) throws IOException {
+        return new ControlClient(path, notice, patience);
+    }
+
+    private static SocketChannel open(Path path) throws IOException {
         if (Files.notExists(path)) {
             throw new BadInput("no node runs here: there is no control socket " + path
                     + " (start one with overlay-node run, or name it with --node or --control)");
@@ -69,7 +77,7 @@ public final class ControlClient implements AutoCloseable {
         var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             channel.connect(UnixDomainSocketAddress.of(ControlPath.checked(path)));
-            return new ControlClient(channel, notice, patience);
+            return channel;
         } catch (IOException e) {
             channel.close();
             if (!Files.isReadable(path) || e instanceof AccessDeniedException) {
@@ -415,6 +423,12 @@ public final class ControlClient implements AutoCloseable {
     }
 
     private JsonNode ask(JsonNode request) throws IOException {
+        if (hasAsked) { // a node answers one request on a connection
+            lines.close();
+            channel = open(path);
+            lines = new LineChannel(channel, LONGEST_ANSWER);
+        }
+        hasAsked = true;
         lines.write(request.toString());
         return next();
     }
