@@ -169,6 +169,43 @@ paths:
       responses:
         '200': {description: as it is then, content: {application/json: {schema: {type: object, properties: {tasks: {type: array, items: {$ref: '#/components/schemas/Output'}}}}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /secrets:
+    get:
+      summary: "The secrets of the swarm, or one of them"
+      parameters:
+        - {name: secret, in: query, schema: {type: string}}
+      responses:
+        '200': {description: without their content, content: {application/json: {schema: {$ref: '#/components/schemas/Secrets'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /create-secret:
+    post:
+      summary: "Has the swarm keep a secret"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [secret, data]
+              properties:
+                secret: {type: string}
+                data: {type: string, format: byte}
+      responses:
+        '200': {description: without their content, content: {application/json: {schema: {$ref: '#/components/schemas/Secrets'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /remove-secret:
+    post:
+      summary: "Removes a secret that no service uses"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [secret]
+              properties:
+                secret: {type: string}
+      responses:
+        '200': {description: without their content, content: {application/json: {schema: {$ref: '#/components/schemas/Secrets'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /remove-service:
     post:
       summary: "Removes a service"
@@ -556,6 +593,17 @@ components:
         replicas: {type: integer, description: "missing: one on every node"}
         constraints: {type: array, items: {type: string}}
         waitsFor: {type: string}
+        secrets: {type: array, items: {type: string}}
+    Secrets:
+      type: object
+      properties:
+        secrets: {type: array, items: {$ref: '#/components/schemas/Secret'}}
+    Secret:
+      type: object
+      properties:
+        id: {type: string}
+        name: {type: string}
+        created: {type: string, format: date-time}
     Tasks:
       type: object
       properties:
@@ -594,6 +642,8 @@ components:
         user: {type: string}
         mounts: {type: array, items: {type: string}, description: "/on/the/host:/inside[:ro]"}
         withoutMounts: {type: array, items: {type: string}, description: "the paths inside"}
+        secrets: {type: array, items: {type: string}, description: "NAME, or source=NAME,target=FILE,uid=0,gid=0,mode=0400"}
+        withoutSecrets: {type: array, items: {type: string}, description: "their names"}
         cpus: {type: string}
         memory: {type: string}
         stopSignal: {type: string}

@@ -26,6 +26,7 @@ import picocli.CommandLine.ScopeType;
             GossipCommand.class,
             IpamCommand.class,
             ServiceCommand.class,
+            SecretCommand.class,
             SwarmCommand.class,
             NodeCommand.class,
             CompletionCommand.class,

@@ -113,7 +113,8 @@ final class RunCommand implements Callable<Integer> {
             fallbackValue = "/run",
             paramLabel = "DIRECTORY",
             description =
-                    "Serve Docker's daemon as its network driver \"dunlin\". DIRECTORY has docker.sock, if that is not /run.")
+                    "Serve Docker's daemon as its network driver \"dunlin\", and run the images of a swarm's services: by Docker, or else by Podman."
+                            + " DIRECTORY has docker.sock or podman/podman.sock, if that is not /run.")
     private @Nullable Path docker;
 
     @Mixin

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
         name = "service",
         description =
                 "Makes, shows and removes services: one name and one virtual IP for several endpoints, on whichever nodes they are. A swarm also"
-                        + " runs them: programs, or images of Docker. Otherwise an endpoint says which service it stands behind.",
+                        + " runs them: programs, or images of containers. Otherwise an endpoint says which service it stands behind.",
         subcommands = {
             ServiceCommand.Create.class,
             ServiceUpdateCommand.class,
@@ -104,6 +104,13 @@ final class ServiceCommand extends CommandGroup {
                 paramLabel = "/HOST:/INSIDE[:ro]",
                 description = "A directory of the hosts that an image sees; several times for several.")
         private final List<String> mounts = new ArrayList<>();
+
+        @Option(
+                names = "--secret",
+                paramLabel = "SECRET",
+                description =
+                        "A secret that its tasks find in /run/secrets: NAME, or source=NAME,target=FILE,uid=0,gid=0,mode=0400; several times for several.")
+        private final List<String> secrets = new ArrayList<>();
 
         @Option(
                 names = "--constraint",
@@ -239,6 +246,7 @@ final class ServiceCommand extends CommandGroup {
             ObjectNode json = tasks.toJson();
             TaskOptions.list(json, "environment", environment);
             TaskOptions.list(json, "mounts", TaskOptions.mounts(mounts));
+            TaskOptions.list(json, "secrets", secrets);
             TaskOptions.list(json, "constraints", constraints);
             TaskOptions.list(json, "spread", TaskOptions.spread(preferences));
             return isGlobal ? json.put("everyNode", true) : json;

@@ -89,6 +89,15 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
     @Option(names = "--mount-rm", paramLabel = "/INSIDE", description = "A path where it is to see none.")
     private final List<String> withoutMounts = new ArrayList<>();
 
+    @Option(
+            names = "--secret-add",
+            paramLabel = "SECRET",
+            description = "A secret that its tasks get, as for \"service create --secret\".")
+    private final List<String> secrets = new ArrayList<>();
+
+    @Option(names = "--secret-rm", paramLabel = "NAME", description = "A secret that they lose.")
+    private final List<String> withoutSecrets = new ArrayList<>();
+
     @Option(names = "--constraint-add", paramLabel = "CONDITION", description = "Nodes that its tasks run on.")
     private final List<String> constraints = new ArrayList<>();
 
@@ -114,6 +123,8 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
         TaskOptions.list(running, "withoutMounts", withoutMounts);
         TaskOptions.list(running, "environment", environment);
         TaskOptions.list(running, "withoutEnvironment", withoutEnvironment);
+        TaskOptions.list(running, "secrets", secrets);
+        TaskOptions.list(running, "withoutSecrets", withoutSecrets);
         TaskOptions.list(running, "constraints", constraints);
         TaskOptions.list(running, "withoutConstraints", withoutConstraints);
         if (added.isEmpty() && removed.isEmpty() && running.isEmpty()) {

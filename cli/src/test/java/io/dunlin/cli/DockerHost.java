@@ -41,6 +41,7 @@ final class DockerHost implements AutoCloseable {
     private final long first;
     private @Nullable Process node;
     private @Nullable Process daemon;
+    private List<String> client = List.of("docker");
 
     /**
      * Makes the host. Nothing runs there yet.
@@ -174,6 +175,34 @@ final class DockerHost implements AutoCloseable {
         Await.await(this::lastWords, () -> run("docker", "info").status() == 0);
     }
 
+    /** Starts Podman's service in place of Docker's daemon. {@link #docker} speaks to it from then on. */
+    void startPodman() throws IOException {
+        Path settings = Files.writeString(disk.resolve("containers.conf"), """
+                [containers]
+                default_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]
+                [engine]
+                cgroup_manager = "cgroupfs"
+                events_logger = "file"
+                lock_type = "file"
+                runtime = "runc"
+                """);
+        client = List.of(
+                "env",
+                "CONTAINERS_CONF=" + settings,
+                "podman",
+                "--root=" + disk.resolve("docker"),
+                "--storage-driver=vfs",
+                "--network-config-dir=" + disk.resolve("net.d"));
+        run("mkdir", "/run/podman").orFail();
+        daemon = start(
+                "dockerd",
+                Stream.concat(client.stream(), Stream.of("system", "service", "--time=0"))
+                        .toList());
+        Await.await(
+                this::lastWords,
+                () -> run("test", "-S", "/run/podman/podman.sock").status() == 0);
+    }
+
     void killDaemon() {
         kill(daemon);
         daemon = null;
@@ -197,7 +226,9 @@ final class DockerHost implements AutoCloseable {
                 "sh", "sleep", "cat", "echo", "nc", "httpd", "wget", "nslookup", "ip", "timeout", "mkdir", "chmod")) {
             Files.createSymbolicLink(programs.resolve(name), Path.of("busybox"));
         }
-        run("sh", "-c", "tar -C " + root + " -c . | docker import - busybox").orFail();
+        String archive = disk.resolve("image.tar").toString();
+        run("tar", "-C", root.toString(), "-cf", archive, ".").orFail();
+        docker("import", archive, "docker.io/library/busybox");
     }
 
     /** Runs a program on the host. */
@@ -207,7 +238,7 @@ final class DockerHost implements AutoCloseable {
 
     /** Gives a command to Docker, and returns what it says. */
     String docker(String... arguments) {
-        var command = new ArrayList<>(List.of("docker"));
+        var command = new ArrayList<>(client);
         command.addAll(List.of(arguments));
         Program.Result result = run(command.toArray(String[]::new));
         if (result.status() != 0) {

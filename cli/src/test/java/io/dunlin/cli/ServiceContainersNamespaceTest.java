@@ -5,25 +5,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The introduction to services with images, as Docker's users know it. */
 class ServiceContainersNamespaceTest {
-    @Test
-    void aServiceRunsAnImage(@TempDir Path directory) throws IOException {
-        Optional<String> obstacle = DockerHost.obstacle("curl");
+    @ParameterizedTest
+    @ValueSource(strings = {"dockerd", "podman"})
+    void aServiceRunsAnImage(String engine, @TempDir Path directory) throws IOException {
+        Optional<String> obstacle = DockerHost.obstacle("curl", engine);
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         try (var lab = new NamespaceLab(1500);
                 var host = new DockerHost(lab, directory, 1)) {
             host.startNodeOfSwarm("waits: no node runs here yet");
-            host.startDaemon();
-            host.importBusybox();
+
             host.overlay("swarm", "init", "--advertise-addr", host.address());
-            String serve = "mkdir /www && echo $GREETING > /www/index.html && exec httpd -fv -h /www";
+            for (String whom : List.of("sandpiper", "turnstone")) {
+                host.overlay(
+                        "secret",
+                        "create",
+                        "to-" + whom.charAt(0),
+                        Files.writeString(directory.resolve(whom), whom).toString());
+            }
+            String serve =
+                    "mkdir /www && echo $GREETING $(cat /run/secrets/to-s) > /www/index.html && exec httpd -fv -h /www";
             host.overlay(
                     "service",
                     "create",
@@ -35,6 +46,10 @@ class ServiceContainersNamespaceTest {
                     "8080:80",
                     "--env",
                     "GREETING=hello",
+                    "--secret",
+                    "to-s",
+                    "--stop-grace-period",
+                    "1s",
                     "--limit-memory",
                     "64M",
                     "busybox",
@@ -42,7 +57,24 @@ class ServiceContainersNamespaceTest {
                     "sh",
                     "-c",
                     serve);
-            awaitAnswer(host, "hello", "2/2");
+            await(
+                    host::lastWords,
+                    () -> host.overlay("service", "ps", "web").contains("not able to run its kind of tasks (image)"));
+            await(
+                    host::lastWords,
+                    () -> host.lastWords().contains("neither /run/docker.sock nor /run/podman/podman.sock"));
+            host.overlay("service", "scale", "web=0"); // until the image is there, as no registry is to be asked
+            if (engine.equals("podman")) {
+                host.startPodman();
+            } else {
+                host.startDaemon();
+            }
+            host.importBusybox();
+            host.overlay("service", "scale", "web=2");
+            awaitAnswer(host, "hello sandpiper", "2/2");
+            String containers = host.docker("ps", "--quiet");
+            assertThat(host.docker("exec", containers.lines().findFirst().orElseThrow(), "nslookup", "-type=a", "web."))
+                    .containsPattern("web\\s+Address: 10\\.");
             assertThat(host.docker("ps", "--format", "{{.Names}}").lines())
                     .hasSize(2)
                     .allMatch(name -> name.matches("web\\.[12]\\.[0-9a-z]{6}"));
@@ -51,18 +83,39 @@ class ServiceContainersNamespaceTest {
 
             host.killNode();
             host.startNodeOfSwarm("is ready");
-            awaitAnswer(host, "hello", "2/2");
-            host.overlay("service", "update", "--env-add", "GREETING=bye", "--stop-grace-period", "1s", "web");
-            awaitAnswer(host, "bye", "2/2");
+            awaitAnswer(host, "hello sandpiper", "2/2");
+            assertThat(host.docker("ps", "--quiet")).isEqualTo(containers);
+            host.overlay(
+                    "service",
+                    "update",
+                    "--env-add",
+                    "GREETING=bye",
+                    "--secret-rm",
+                    "to-s",
+                    "--secret-add",
+                    "source=to-t,target=to-s",
+                    "web");
+            awaitAnswer(host, "bye turnstone", "2/2");
             host.overlay("service", "scale", "web=1");
-            awaitAnswer(host, "bye", "1/1");
-            programsHaveLimits(host);
+            awaitAnswer(host, "bye turnstone", "1/1");
+            assertThat(host.overlay("service", "inspect", "web") + host.overlay("secret", "inspect", "--json", "to-t"))
+                    .contains("secret: source=to-t")
+                    .doesNotContain("turnstone");
+            assertThat(host.run("grep", "-rl", "turnstone", directory + "/h1/state", directory + "/h1/node.log")
+                            .output())
+                    .isEmpty();
+            programsHaveLimitsAndSecrets(host);
             host.overlay("service", "rm", "web");
             await(host::lastWords, () -> host.docker("ps", "--all", "--quiet").isEmpty());
+            assertThat(host.run("find", "/run/dunlin-secrets", "/run/secrets", "-mindepth", "1")
+                            .output())
+                    .isEmpty();
+            host.overlay("secret", "rm", "to-s", "to-t");
+            assertThat(host.overlay("secret", "ls", "--quiet")).isEmpty();
         }
     }
 
-    private static void programsHaveLimits(DockerHost host) {
+    private static void programsHaveLimitsAndSecrets(DockerHost host) {
         host.overlay(
                 "service",
                 "create",
@@ -74,11 +127,18 @@ class ServiceContainersNamespaceTest {
                 "64M",
                 "--limit-cpu",
                 "0.5",
+                "--user",
+                "4711",
+                "--secret",
+                "source=to-t,uid=4711,mode=0400",
                 "--",
-                "cat",
-                "/proc/self/cgroup");
+                "sh",
+                "-c",
+                "cat /proc/self/cgroup /run/secrets/*; stat -c ' %a' /run/secrets/*; stat -fc %T /run/secrets; ls /run/dunlin-secrets");
         await(host::lastWords, () -> host.overlay("service", "ps", "job").contains("complete"));
-        assertThat(host.overlay("service", "logs", "job")).containsPattern(":.*/dunlin/[0-9a-z]{25}");
+        assertThat(host.overlay("service", "logs", "job"))
+                .containsPattern(":.*/dunlin/[0-9a-z]{25}")
+                .contains("| turnstone 400", "| tmpfs", "Permission denied");
         host.overlay("service", "rm", "job");
     }
 

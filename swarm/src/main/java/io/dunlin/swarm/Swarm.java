@@ -166,4 +166,34 @@ public interface Swarm {
      * @return the service as it was
      */
     SwarmService removeService(@Nullable String network, String service) throws IOException;
+
+    // ------------------------------------------------------------------ secrets
+
+    /** Lists the secrets, by their names. */
+    default List<SwarmSecret> secrets() throws IOException {
+        throw noSecrets();
+    }
+
+    /** Finds a secret by its name or id. */
+    default SwarmSecret secret(String secret) throws IOException {
+        throw noSecrets();
+    }
+
+    /**
+     * Has managers keep a secret, encrypted, for the tasks that {@linkplain TaskSpec#secret name} it. It cannot be changed or read back.
+     *
+     * @param content 1 to {@value SwarmSecret#MOST_BYTES} bytes
+     */
+    default SwarmSecret createSecret(String name, byte[] content) throws IOException {
+        throw noSecrets();
+    }
+
+    /** Removes a secret that no service uses, and returns it as it was. */
+    default SwarmSecret removeSecret(String secret) throws IOException {
+        throw noSecrets();
+    }
+
+    private static UnsupportedOperationException noSecrets() {
+        return new UnsupportedOperationException("this swarm keeps no secrets");
+    }
 }

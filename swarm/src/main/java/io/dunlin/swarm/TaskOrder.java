@@ -1,6 +1,7 @@
 package io.dunlin.swarm;
 
 import io.dunlin.node.OverlayNetwork;
+import java.io.IOException;
 
 /** A task that a node is to run. The library makes these; later versions may say more. */
 public interface TaskOrder {
@@ -19,4 +20,13 @@ public interface TaskOrder {
 
     /** Returns the network that it is to be attached to. */
     OverlayNetwork network();
+
+    /**
+     * Returns the content of one of the task's {@linkplain TaskSpec#secrets() secrets}. The node asks a manager once, and keeps the answer in memory for as long as it has the task.
+     *
+     * @throws IOException if no manager is reached, or the task does not get a secret of this name
+     */
+    default byte[] secret(String name) throws IOException {
+        throw new IOException("task " + name() + " gets no secret " + name);
+    }
 }

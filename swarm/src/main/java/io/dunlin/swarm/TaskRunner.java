@@ -1,6 +1,7 @@
 package io.dunlin.swarm;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -9,6 +10,11 @@ import java.util.Set;
 public interface TaskRunner {
     /** Returns the kind of {@link TaskSpec}s that it takes. */
     String kind();
+
+    /** Says why it cannot start tasks yet; empty: it can. The node asks every few seconds, and gets no new tasks of this kind before the answer was empty once. */
+    default Optional<String> waitsFor() {
+        return Optional.empty();
+    }
 
     /**
      * Starts a task, and attaches it to its network. One that this runner started in an earlier life of the node, and that still runs, it finds again.

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ public final class TaskSpec {
     private static final String USER = "user";
     private static final String ROUND = "round";
     private static final String MOUNTS = "mounts";
+    private static final String SECRETS = "secrets";
     private static final String CPUS = "cpus";
     private static final String MEMORY = "memory";
     private static final String GRACE = "stopMillis";
@@ -206,6 +208,26 @@ public final class TaskSpec {
                         .toList());
     }
 
+    /** Gives it a secret of the swarm, in place of the one that it has at the same path. */
+    public TaskSpec secret(TaskSecret secret) {
+        if (kind().equals(PROGRAM) && secret.target().startsWith("/")) {
+            throw new IllegalArgumentException("secret " + secret.source() + ", target " + secret.target()
+                    + ": a program has its secrets in " + TaskSecret.DIRECTORY + ", so give a file's name alone");
+        }
+        return secrets(Stream.concat(
+                secrets().stream().filter(each -> !each.path().equals(secret.path())), Stream.of(secret)));
+    }
+
+    /** Takes the secret of this name away from it. */
+    public TaskSpec noSecret(String name) {
+        return secrets(secrets().stream().filter(each -> !each.source().equals(name)));
+    }
+
+    private TaskSpec secrets(Stream<TaskSecret> secrets) {
+        List<String> texts = secrets.map(TaskSecret::toString).toList();
+        return texts.isEmpty() ? without(SECRETS) : with(SECRETS, texts);
+    }
+
     /** Lets it use so many processors at most; 0: as many as there are. */
     public TaskSpec cpus(double most) {
         if (most == 0) {
@@ -279,6 +301,10 @@ public final class TaskSpec {
 
     public List<String> mounts() {
         return all(MOUNTS);
+    }
+
+    public List<TaskSecret> secrets() {
+        return all(SECRETS).stream().map(TaskSecret::parse).toList();
     }
 
     /** Empty: as many as there are. */

@@ -43,7 +43,10 @@ class MemoryTasksTest {
             Endpoint endpoint =
                     task.network().attach(EndpointSpec.named(task.name()).sockets());
             ServerSocket server = endpoint.serverSocketFactory().createServerSocket(PORT);
-            String greeting = task.spec().command().getFirst() + " " + task.name();
+            String word = task.spec().secrets().isEmpty()
+                    ? task.spec().command().getFirst()
+                    : new String(task.secret("word"), StandardCharsets.UTF_8);
+            String greeting = word + " " + task.name();
             var ended = new CompletableFuture<Integer>();
             if (greeting.startsWith("broken")) {
                 ended.complete(1);
@@ -208,5 +211,27 @@ class MemoryTasksTest {
         awaitAll(2, "good day");
         manager.swarm().rollBack(null, "web");
         awaitAll(2, "hello");
+    }
+
+    @Test
+    void aTaskGetsItsSecret() throws IOException {
+        Swarm api = manager.swarm();
+        assertThatThrownBy(() -> api.createSecret("word", new byte[0])).hasMessageContaining("allowed are 1 to 32768");
+        SwarmSecret secret = api.createSecret("word", "psst".getBytes(StandardCharsets.UTF_8));
+        api.createService(
+                "backend",
+                ServiceSpec.named("web").port(PORT),
+                List.of(),
+                TaskSpec.of("greeter", "hello").secret(TaskSecret.named("word")),
+                Replicas.of(3));
+        Endpoint client =
+                manager.network("backend").attach(EndpointSpec.named("client").sockets());
+        await(this::tasksText, () -> backends() == 3);
+        try (Socket socket = client.socketFactory().createSocket("web", PORT)) {
+            assertThat(socket.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("psst web.");
+        }
+        api.removeService(null, "web");
+        assertThat(api.removeSecret(secret.id())).isEqualTo(secret);
+        assertThat(api.secrets()).isEmpty();
     }
 }

@@ -1,13 +1,14 @@
 package io.dunlin.cli.containers;
 
 import io.dunlin.cli.containers.TaskEngine.Container;
-import io.dunlin.docker.engine.EngineClient;
+import io.dunlin.node.OverlayNetwork;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.programs.NamespaceSockets;
+import io.dunlin.swarm.programs.SecretFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -19,17 +20,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
-/** Runs tasks as containers of the host's Docker, whose networks the node serves. They outlive the node, and are found again. */
+/** Runs tasks as containers of the host's Docker or Podman. They outlive the node, and are found again. */
 public final class ContainerTasks implements TaskRunner {
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final int EXIT_OF_KILLED = 137;
 
-    private final TaskEngine engine;
+    private final Path directory;
+    private @Nullable HostEngine found; // under this
 
-    /** @param directory that has {@code docker.sock} */
+    /** @param directory that has {@code docker.sock} or {@code podman/podman.sock}, now or later */
     public ContainerTasks(Path directory) {
-        this.engine = new TaskEngine(new EngineClient(directory.resolve("docker.sock")));
+        this.directory = directory;
+    }
+
+    private synchronized HostEngine host() throws IOException {
+        if (found == null) {
+            found = HostEngine.find(directory);
+        }
+        return found;
+    }
+
+    @Override
+    public Optional<String> waitsFor() {
+        try {
+            var _ = host();
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     @Override
@@ -39,18 +59,20 @@ public final class ContainerTasks implements TaskRunner {
 
     @Override
     public RunningTask start(TaskOrder task) throws IOException, InterruptedException {
+        HostEngine host = host();
+        TaskEngine engine = host.api();
         try {
             Optional<Container> before = engine.find(task.id());
             if (before.isPresent() && before.get().pid() != 0) {
-                return new Running(task.name(), before.get());
+                host.wiring().attach(before.get().id(), task.name(), task.network());
+                return new Running(host, task, before.get());
             }
             if (before.isPresent()) {
                 engine.remove(before.get().id());
             }
             engine.pull(task.spec().command().getFirst(), task.spec().round() > 0);
-            return new Running(
-                    task.name(),
-                    engine.start(task, network(task.network().spec().name())));
+            new SecretFiles(task.id()).write(task);
+            return new Running(host, task, engine.start(task, host.wiring()));
         } catch (ClosedByInterruptException | InterruptedIOException e) {
             var _ = Thread.interrupted();
             var interrupted = new InterruptedException("the task is not wanted any more");
@@ -59,14 +81,9 @@ public final class ContainerTasks implements TaskRunner {
         }
     }
 
-    private String network(String overlay) throws IOException {
-        synchronized (engine) {
-            return engine.network(overlay);
-        }
-    }
-
     @Override
     public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
+        TaskEngine engine = host().api();
         Optional<Container> container = engine.find(task);
         return container.isEmpty()
                 ? TaskOutput.NOTHING
@@ -75,6 +92,8 @@ public final class ContainerTasks implements TaskRunner {
 
     @Override
     public void forget(String task) throws IOException {
+        new SecretFiles(task).remove();
+        TaskEngine engine = host().api();
         Optional<Container> container = engine.find(task);
         if (container.isPresent()) {
             engine.remove(container.get().id());
@@ -83,20 +102,27 @@ public final class ContainerTasks implements TaskRunner {
 
     @Override
     public void sweep(Set<String> wanted) throws IOException {
-        for (Container container : engine.all()) {
+        for (Container container : host().api().all()) {
             if (!wanted.contains(container.task())) {
-                engine.remove(container.id());
+                forget(container.task());
             }
         }
     }
 
-    private final class Running implements RunningTask {
+    private static final class Running implements RunningTask {
+        private final TaskEngine engine;
+        private final Wiring wiring;
         private final String endpoint;
         private final Container container;
         private final CompletableFuture<Integer> ended = new CompletableFuture<>();
 
-        Running(String endpoint, Container container) {
-            this.endpoint = endpoint;
+        private volatile OverlayNetwork network;
+
+        Running(HostEngine host, TaskOrder task, Container container) {
+            this.engine = host.api();
+            this.wiring = host.wiring();
+            this.endpoint = task.name();
+            this.network = task.network();
             this.container = container;
             Thread.ofVirtual().name("dunlin-container").start(this::await);
         }
@@ -153,8 +179,16 @@ public final class ContainerTasks implements TaskRunner {
         }
 
         @Override
+        public void returnTo(OverlayNetwork again) throws IOException {
+            network = again;
+            wiring.attach(container.id(), endpoint, again);
+        }
+
+        @Override
         public void end(Duration grace) throws IOException {
             engine.end(container.id(), grace);
+            wiring.detach(endpoint, network);
+            new SecretFiles(container.task()).remove();
         }
     }
 }

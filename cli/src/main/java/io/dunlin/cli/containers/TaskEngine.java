@@ -8,16 +8,18 @@ import io.dunlin.docker.engine.EngineException;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.programs.SecretFiles;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What tasks need of Docker's daemon (Docker Engine API). Any thread; blocks. */
+/** What tasks need of Docker's daemon or Podman's service (Docker Engine API). Any thread; blocks. */
 record TaskEngine(EngineClient client) {
     /** Says whose task a container is. */
     static final String LABEL = "dunlin.task";
@@ -60,7 +62,10 @@ record TaskEngine(EngineClient client) {
         var all = new ArrayList<Container>();
         for (JsonNode each : client.get("/containers/json?all=1&filters=" + encoded(filters.toString()), SOON)) {
             String id = each.path("Id").asText();
-            all.add(new Container(id, each.path("Labels").path(LABEL).asText(), pid(id)));
+            // One that Podman has initialized has a process, which waits for the start.
+            boolean hasStarted = !List.of("created", "initialized")
+                    .contains(each.path("State").asText());
+            all.add(new Container(id, each.path("Labels").path(LABEL).asText(), hasStarted ? pid(id) : 0));
         }
         return all;
     }
@@ -123,20 +128,41 @@ record TaskEngine(EngineClient client) {
     }
 
     /** Makes the container of a task, and starts it. */
-    Container start(TaskOrder task, String network) throws IOException {
-        String id = client.post("/containers/create?name=" + encoded(task.name()), describe(task, network), SOON)
+    Container start(TaskOrder task, Wiring wiring) throws IOException {
+        String id = client.post("/containers/create?name=" + encoded(task.name()), describe(task, wiring), SOON)
                 .path("Id")
                 .asText();
         try {
+            wiring.attach(id, task.name(), task.network());
             var _ = client.post("/containers/" + id + "/start", null, SOON);
             return new Container(id, task.id(), pid(id));
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
+            wiring.detach(task.name(), task.network());
             remove(id);
             throw e;
         }
     }
 
-    private static ObjectNode describe(TaskOrder task, String network) {
+    /** Has Podman make a container's namespaces without starting its program (podman-init(1)), unless it has them. Returns the process that is in there. */
+    long initialize(String container) throws IOException {
+        if (pid(container) == 0) {
+            var _ = client.post("/v4.0.0/libpod/containers/" + container + "/init", null, SOON);
+        }
+        return pid(container);
+    }
+
+    /** Lets a container read a file of the host. Unlike {@code Binds}, this fails where the engine does not see the file. */
+    static void show(ObjectNode hostConfig, Path file, String inside) {
+        hostConfig
+                .withArrayProperty("Mounts")
+                .addObject()
+                .put("Type", "bind")
+                .put("Source", file.toString())
+                .put("Target", inside)
+                .put("ReadOnly", true);
+    }
+
+    private static ObjectNode describe(TaskOrder task, Wiring wiring) throws IOException {
         TaskSpec spec = task.spec();
         ObjectNode container = object().put("Image", spec.command().getFirst());
         List<String> arguments = spec.command().subList(1, spec.command().size());
@@ -148,7 +174,10 @@ record TaskEngine(EngineClient client) {
         spec.user().ifPresent(user -> container.put("User", user));
         spec.stopSignal().ifPresent(signal -> container.put("StopSignal", "SIG" + signal));
         container.putObject("Labels").put(LABEL, task.id()).put("dunlin.service", task.service());
-        ObjectNode host = container.putObject("HostConfig").put("NetworkMode", network);
+        ObjectNode host = container.putObject("HostConfig");
+        wiring.describe(task, host);
+        var secrets = new SecretFiles(task.id());
+        spec.secrets().forEach(secret -> show(host, secrets.file(secret), secret.path()));
         spec.mounts().forEach(host.putArray("Binds")::add);
         spec.cpus().ifPresent(cpus -> host.put("NanoCpus", Math.round(cpus * NANO)));
         spec.memory().ifPresent(memory -> host.put("Memory", memory));

@@ -26,7 +26,7 @@ public final class Columns {
         rows.add(row);
     }
 
-    List<String> lines() {
+    public List<String> lines() {
         return lines("");
     }
 

@@ -2,6 +2,8 @@ package io.dunlin.cli.control;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceStatus;
@@ -163,6 +165,7 @@ public record ServicesReply(List<Service> services) {
             if (tasks != null) {
                 lines.add("  tasks: " + tasks.count() + " of " + tasks.kind() + " " + String.join(" ", tasks.runs())
                         + (tasks.waitsFor().isEmpty() ? "" : "; " + tasks.waitsFor()));
+                tasks.secrets().forEach(secret -> lines.add("  secret: " + secret));
             }
             backends.forEach(backend -> lines.add("  " + backend.text()));
             return lines;
@@ -177,6 +180,7 @@ public record ServicesReply(List<Service> services) {
      * @param running how many tasks run
      * @param replicas how many are wanted; null: one on every node
      * @param waitsFor why there are fewer; empty: managers know of no reason
+     * @param secrets which files its tasks get, as {@code --secret} takes them
      */
     public record Tasks(
             String kind,
@@ -184,10 +188,14 @@ public record ServicesReply(List<Service> services) {
             int running,
             @Nullable Integer replicas,
             List<String> constraints,
-            String waitsFor) {
+            String waitsFor,
+
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            List<String> secrets) {
         public Tasks {
             runs = List.copyOf(runs);
             constraints = List.copyOf(constraints);
+            secrets = List.copyOf(secrets);
         }
 
         String count() {

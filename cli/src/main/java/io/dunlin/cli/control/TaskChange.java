@@ -5,6 +5,7 @@ import io.dunlin.cli.config.NodeFile;
 import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.Replicas.Exchange;
+import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +63,8 @@ public record TaskChange(RequestFields fields) {
                         "user",
                         "mounts",
                         "withoutMounts",
+                        "secrets",
+                        "withoutSecrets",
                         "force",
                         "cpus",
                         "memory",
@@ -126,7 +129,7 @@ public record TaskChange(RequestFields fields) {
     }
 
     private TaskSpec spec(TaskSpec before) {
-        TaskSpec spec = command(before);
+        TaskSpec spec = secrets(command(before));
         for (String name : fields.texts("withoutEnvironment")) {
             spec = spec.noEnvironment(name);
         }
@@ -165,6 +168,21 @@ public record TaskChange(RequestFields fields) {
         }
         String restart = fields.text("restart");
         return restart == null ? spec : spec.restart(TaskSpec.Restart.parse(restart));
+    }
+
+    private TaskSpec secrets(TaskSpec before) {
+        TaskSpec spec = before;
+        List<String> there = before.secrets().stream().map(TaskSecret::source).toList();
+        for (String name : fields.texts("withoutSecrets")) {
+            if (!there.contains(name)) {
+                throw new BadInput("the service has no secret " + name + " to lose: it has " + there);
+            }
+            spec = spec.noSecret(name);
+        }
+        for (String secret : fields.texts("secrets")) {
+            spec = spec.secret(TaskSecret.parse(secret));
+        }
+        return spec;
     }
 
     private TaskSpec command(TaskSpec before) {

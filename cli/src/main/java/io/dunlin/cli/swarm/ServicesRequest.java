@@ -10,6 +10,7 @@ import io.dunlin.node.ServiceStatus;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmService;
+import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
 import java.io.IOException;
 import java.util.List;
@@ -64,6 +65,7 @@ record ServicesRequest(String name, Swarm swarm, PortsHere here) implements Requ
                 service.running(),
                 replicas.isOnEveryNode() ? null : replicas.count(),
                 replicas.constraints(),
-                service.waitsFor());
+                service.waitsFor(),
+                spec.secrets().stream().map(TaskSecret::toString).toList());
     }
 }

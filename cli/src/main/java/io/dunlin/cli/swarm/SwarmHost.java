@@ -91,6 +91,9 @@ public final class SwarmHost implements AutoCloseable {
                 new OutsideRequest("nodes", this),
                 new OutsideRequest("tasks", true, this),
                 new OutsideRequest("task-output", false, this),
+                new OutsideRequest("secrets", true, this),
+                new OutsideRequest("create-secret", false, this),
+                new OutsideRequest("remove-secret", false, this),
                 new OutsideRequest("update-node", this),
                 new OutsideRequest("remove-node", this));
     }

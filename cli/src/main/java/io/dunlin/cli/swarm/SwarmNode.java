@@ -113,6 +113,9 @@ record SwarmNode(Membership membership, Host host, SwarmPlace place, SwarmGossip
                                 new RemoveServiceRequest(swarm),
                                 new TasksRequest(swarm),
                                 new OutputRequest(swarm),
+                                new SecretsRequest(swarm),
+                                new CreateSecretRequest(swarm),
+                                new RemoveSecretRequest(swarm),
                                 new NodesRequest(swarm),
                                 new UpdateNodeRequest(swarm),
                                 new RemoveNodeRequest(swarm))

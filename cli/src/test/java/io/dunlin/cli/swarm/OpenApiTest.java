@@ -127,6 +127,7 @@ class OpenApiTest extends NodeUnderControl {
                         Map.entry("Running", ServicesReply.Tasks.class),
                         Map.entry("Task", TasksReply.Task.class),
                         Map.entry("Output", OutputReply.Output.class),
+                        Map.entry("Secret", SecretsReply.Secret.class),
                         Map.entry("Swarm", SwarmReply.class),
                         Map.entry("Trust", TrustReply.class),
                         Map.entry("Node", NodesReply.Node.class),

@@ -5,12 +5,14 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -106,7 +108,7 @@ public final class RootAuthority {
 
     /** Seals the key of the root that replaces this one, for those who have this one's. */
     public String seal(RootAuthority next, SecureRandom random) throws GeneralSecurityException {
-        return new SealedKey(derived(NEXT)).seal(next.key, random);
+        return new Seal(derived(NEXT)).close("", next.key.getEncoded(), random);
     }
 
     /**
@@ -116,7 +118,8 @@ public final class RootAuthority {
      * @throws GeneralSecurityException if it was sealed by another root
      */
     public RootAuthority open(String pem, String sealedKey) throws IOException, GeneralSecurityException {
-        PrivateKey opened = new SealedKey(derived(NEXT)).open(sealedKey);
+        var encoded = new PKCS8EncodedKeySpec(new Seal(derived(NEXT)).open("", sealedKey));
+        PrivateKey opened = KeyFactory.getInstance("EC").generatePrivate(encoded);
         return new RootAuthority(opened, Pem.read(pem).certificates().getFirst());
     }
 
@@ -225,6 +228,11 @@ public final class RootAuthority {
             keys.add(derived("gossip key " + turn));
         }
         return keys;
+    }
+
+    /** Returns the seal for the key of the swarm's secrets. */
+    public Seal secretsSeal() throws GeneralSecurityException {
+        return new Seal(derived("key of secrets"));
     }
 
     private byte[] derived(String what) throws GeneralSecurityException {

@@ -25,5 +25,7 @@ public enum Calls {
     /** Has a manager hand on a question to a node that waits there for news. */
     CARRY,
     /** A node answers a question. */
-    RETURN
+    RETURN,
+    /** The content of a secret that a task of the caller gets. */
+    SECRET
 }

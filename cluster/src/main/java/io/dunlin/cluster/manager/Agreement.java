@@ -51,4 +51,7 @@ public interface Agreement {
 
     /** The nodes of other managers that this one does not hear. */
     Collection<String> silent();
+
+    /** Encrypts the content of a secret for a {@link io.dunlin.cluster.state.SecretEntry} of this name. */
+    String seal(String name, byte[] secret) throws IOException;
 }

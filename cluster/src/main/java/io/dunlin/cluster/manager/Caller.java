@@ -51,6 +51,7 @@ final class Caller implements Gate.Callee {
             Lives lives,
             SignsOfLife signs,
             Errands errands,
+            Vault vault,
             AddressBook book,
             Clock clock) {}
 
@@ -116,6 +117,7 @@ final class Caller implements Gate.Callee {
                 new ByteWriter()
                         .flag(office.errands.take(member(shown).node(), in))
                         .toBytes();
+            case SECRET -> secret(member(shown).node(), in.number(), in.text());
             case PING -> NOTHING;
         };
     }
@@ -196,6 +198,14 @@ final class Caller implements Gate.Callee {
                 .bytes(office.book.toBytes())
                 .all(office.swarm.read(_ -> office.watches.errands(node)), ByteWriter::raw)
                 .toBytes();
+    }
+
+    /** @param since the index of the node's news: a manager that is behind may not know of its task yet */
+    private byte[] secret(String node, long since, String name) throws IOException {
+        if (office.swarm.read(_ -> office.consensus.applied() < since)) {
+            throw new IOException("this manager is behind");
+        }
+        return new ByteWriter().raw(office.vault.open(node, name)).toBytes();
     }
 
     private byte[] find(String network) throws IOException {

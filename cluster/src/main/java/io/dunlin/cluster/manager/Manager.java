@@ -66,6 +66,7 @@ public final class Manager implements Agreement, Closeable {
     private final Meetings meetings;
     private final SignsOfLife signs;
     private final Errands errands;
+    private final Vault vault;
     private volatile boolean hasCaughtUp;
 
     /**
@@ -114,6 +115,7 @@ public final class Manager implements Agreement, Closeable {
         this.decider = new Decider(consensus, setup.book(), calls, host, setup.patience());
         this.signs = new SignsOfLife(consensus, watches, setup.book(), calls, host);
         this.errands = new Errands(consensus, watches, setup.book(), calls, host);
+        this.vault = new Vault(this, roots::secretsSeals, host.random());
         var office = new Caller.Office(
                 this,
                 consensus,
@@ -124,6 +126,7 @@ public final class Manager implements Agreement, Closeable {
                 new Lives(),
                 signs,
                 errands,
+                vault,
                 setup.book(),
                 host.clock());
         try {
@@ -280,6 +283,11 @@ public final class Manager implements Agreement, Closeable {
         return errands.ask(node(), node, question, limit);
     }
 
+    @Override
+    public String seal(String name, byte[] secret) throws IOException {
+        return vault.seal(name, secret);
+    }
+
     /** The managers that vote, and those that are missing. */
     public Quorum quorum() {
         return consensus.quorum();
@@ -322,6 +330,7 @@ public final class Manager implements Agreement, Closeable {
         try {
             RootAuthority next =
                     RootAuthority.create(read(ClusterState::swarm), host.clock().instant(), host.random());
+            vault.admit(next);
             require(new Command.ReplaceRoot(next.certificatePem(), roots.inUse().seal(next, host.random())));
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot make the swarm's next root", e);

@@ -143,6 +143,11 @@ public final class Membership implements SwarmPart, Closeable {
         return worker.network(name);
     }
 
+    @Override
+    public byte[] secret(String name) throws IOException {
+        return worker.secret(name);
+    }
+
     /** Announces the host's new address. */
     public void moved(String host) throws IOException {
         if (!host.equals(advertise)) {

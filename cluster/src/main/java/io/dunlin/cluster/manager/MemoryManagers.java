@@ -1,6 +1,7 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.Identifiers;
+import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -32,7 +33,10 @@ public final class MemoryManagers {
     /** The newest, and the one before for those who have not heard of it. */
     private static final int KEYS = 2;
 
+    private static final String ROOT = "none";
+
     private final Host host;
+    private final Seal root;
     private final IpamConfig pools;
     private final int dataPathPort;
     private final ClusterState state = ClusterState.empty(); // all under this
@@ -48,6 +52,7 @@ public final class MemoryManagers {
      */
     public MemoryManagers(Host host, IpamConfig pools, int dataPathPort) {
         this.host = host;
+        this.root = new Seal(Seal.newKey(host.random()));
         this.pools = pools;
         this.dataPathPort = dataPathPort;
     }
@@ -73,7 +78,7 @@ public final class MemoryManagers {
         }
         var part = new MemoryPart(this, id, address, new Requests(id, host.clock()));
         Command command = isFirst
-                ? new Command.Found(Identifiers.next(host.random()), entry, "none", pools, dataPathPort)
+                ? new Command.Found(Identifiers.next(host.random()), entry, ROOT, pools, dataPathPort)
                 : new Command.AddNode(entry, "");
         Request request = isFirst
                 ? part.request(command)
@@ -84,6 +89,10 @@ public final class MemoryManagers {
             throw new Refused(refused.text());
         }
         return part;
+    }
+
+    Vault vault(Agreement swarm) {
+        return new Vault(swarm, () -> Map.of(ROOT, root), host.random());
     }
 
     private void addKey() {

@@ -145,6 +145,12 @@ public final class MemoryPart implements SwarmPart {
                 .orElseThrow(() -> new Refused("network " + name + " not found: the swarm has none of that name"));
     }
 
+    @Override
+    public byte[] secret(String name) throws IOException {
+        requireReach();
+        return managers.vault(new Here()).open(node, name);
+    }
+
     /** Ends it without a word, as when its host fails. */
     public void end() {
         managers.forget(this);
@@ -190,6 +196,11 @@ public final class MemoryPart implements SwarmPart {
         @Override
         public Collection<String> silent() {
             return managers.cutOff();
+        }
+
+        @Override
+        public String seal(String name, byte[] secret) throws IOException {
+            return managers.vault(this).seal(name, secret);
         }
     }
 }

@@ -2,13 +2,16 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.consensus.ManagerFiles;
 import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.state.ClusterState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The swarm's roots with their keys, as a manager has them: the one in use, which tokens, the keys of gossip and managers' certificates are of, and the next one while it
@@ -83,6 +86,15 @@ final class Roots {
     /** Returns for how long certificates are to hold. */
     synchronized Duration certificateLife() {
         return certificateLife;
+    }
+
+    /** Returns each root's seal for the key of secrets, by the roots' certificates. */
+    synchronized Map<String, Seal> secretsSeals() throws GeneralSecurityException {
+        var seals = new HashMap<String, Seal>();
+        for (RootAuthority root : all) {
+            seals.put(root.certificatePem(), root.secretsSeal());
+        }
+        return seals;
     }
 
     /** Returns gossip's keys, the one to use first. Nodes know those of the next root before that is in use. */

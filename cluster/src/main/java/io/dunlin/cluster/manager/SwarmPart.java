@@ -109,4 +109,11 @@ public interface SwarmPart {
      * @throws Refused if there is none
      */
     NetworkEntry network(String name) throws IOException;
+
+    /**
+     * Asks any manager for the content of a secret. That needs no quorum.
+     *
+     * @throws Refused unless this node is to run a task that gets it
+     */
+    byte[] secret(String name) throws IOException;
 }

@@ -201,6 +201,14 @@ public final class Worker implements Closeable {
         return NetworkEntry.read(session.ask(question, setup.patience()));
     }
 
+    /** Asks for the content of a secret that a task of this node gets. */
+    byte[] secret(String name) throws IOException {
+        long since = news().map(News::index).orElse(0L);
+        byte[] question =
+                new ByteWriter().constant(Calls.SECRET).number(since).text(name).toBytes();
+        return session.ask(question, setup.patience()).raw();
+    }
+
     /** Whether other managers may still need the vote that this node had from a seat. */
     boolean isNeeded(int seat) throws IOException {
         byte[] question = new ByteWriter().constant(Calls.NEED).small(seat).toBytes();

@@ -8,6 +8,7 @@ import io.dunlin.cluster.state.Command.AddRoot;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.Certified;
 import io.dunlin.cluster.state.Command.CreateNetwork;
+import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.CreateService;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.Found;
@@ -17,10 +18,12 @@ import io.dunlin.cluster.state.Command.RaiseLevel;
 import io.dunlin.cluster.state.Command.RemoveNetwork;
 import io.dunlin.cluster.state.Command.RemoveNode;
 import io.dunlin.cluster.state.Command.RemoveRoot;
+import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
 import io.dunlin.cluster.state.Command.ReportTasks;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
+import io.dunlin.cluster.state.Command.SealSecretsKey;
 import io.dunlin.cluster.state.Command.SetCertificateLife;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
@@ -48,10 +51,13 @@ import java.util.Set;
  */
 public final class ClusterState {
     /** The highest {@linkplain #level() format level} that this program knows. */
-    public static final int NEWEST_LEVEL = 4;
+    public static final int NEWEST_LEVEL = 5;
 
     /** The lowest level of a swarm that runs tasks. */
     public static final int OF_TASKS = 4;
+
+    /** The lowest level of a swarm that keeps secrets. */
+    public static final int OF_SECRETS = 5;
 
     /** Stands before a node's name in that of the endpoint which its published ports lead through. */
     private static final String ENTRANCE = "ingress-";
@@ -68,6 +74,7 @@ public final class ClusterState {
     private Networks networks;
     private Services services;
     private Tasks tasks = new Tasks();
+    private Secrets secrets = new Secrets();
     private long changes;
 
     private ClusterState(IpamState pools) {
@@ -143,8 +150,9 @@ public final class ClusterState {
                         ? Nodes.notFound(attach.node())
                         : networks.attach(attach, isOfSwarm(attach), nowMillis);
             case Detach(var network, var node, var endpoint) -> networks.detach(network, node, endpoint, nowMillis);
-            case CreateService(var service) -> services.create(service, nowMillis);
-            case UpdateService update -> services.update(update);
+            case CreateService(var service) ->
+                secrets.missing(service.settings()).orElseGet(() -> services.create(service, nowMillis));
+            case UpdateService update -> secrets.missing(update.settings()).orElseGet(() -> services.update(update));
             case RemoveService(var service) -> {
                 tasks.end(service);
                 yield services.remove(service, nowMillis);
@@ -154,6 +162,7 @@ public final class ClusterState {
                 yield Outcome.DONE;
             }
             case RaiseLevel(int higher) -> raise(higher);
+            case ReplaceRoot replace when !secrets.opensWith(replace.root()) -> Secrets.changedMeanwhile();
             case ReplaceRoot replace ->
                 trust.replace(replace, nodes.all().stream().map(NodeEntry::id).toList());
             case Certified(var node) -> {
@@ -175,6 +184,9 @@ public final class ClusterState {
                         node -> nodes.find(node).isPresent(),
                         nowMillis);
             case ReportTasks report -> tasks.report(report, nowMillis);
+            case SealSecretsKey key -> secrets.keep(key, trust.roots());
+            case CreateSecret(var secret) -> secrets.create(secret);
+            case RemoveSecret(var name) -> secrets.remove(name, services, tasks);
         };
     }
 
@@ -452,6 +464,10 @@ public final class ClusterState {
         return tasks.on(node);
     }
 
+    public Secrets secrets() {
+        return secrets;
+    }
+
     /** Tells whether something may have changed since somebody looked. It counts from when this manager's program started. */
     public long changes() {
         return changes;
@@ -481,6 +497,9 @@ public final class ClusterState {
         if (runsTasks()) {
             tasks.write(out);
         }
+        if (level >= OF_SECRETS) {
+            secrets.write(out);
+        }
         return out.toBytes();
     }
 
@@ -506,6 +525,7 @@ public final class ClusterState {
         state.networks = Networks.read(in, state.pools);
         state.services = Services.read(in, state.pools, state.networks);
         state.tasks = level >= OF_TASKS ? Tasks.read(in) : new Tasks();
+        state.secrets = level >= OF_SECRETS ? Secrets.read(in) : new Secrets();
         in.end();
         state.level = level;
         state.swarm = swarm;

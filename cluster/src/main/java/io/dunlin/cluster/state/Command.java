@@ -124,6 +124,20 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Keeps the key of the swarm's secrets. Of level 5.
+     *
+     * @param id tells this key from one that another manager made at the same time
+     * @param byRoot the key, sealed by each root that the swarm trusts or is about to, by the roots' certificates
+     */
+    record SealSecretsKey(String id, SortedMap<String, String> byRoot) implements Command {}
+
+    /** Keeps a secret. Of level 5. */
+    record CreateSecret(SecretEntry secret) implements Command {}
+
+    /** Removes a secret that no service uses. Of level 5. */
+    record RemoveSecret(String name) implements Command {}
+
     /** Has the swarm use what only newer programs know. */
     record RaiseLevel(int level) implements Command {}
 
@@ -131,11 +145,16 @@ public sealed interface Command {
     default int leastLevel() {
         return switch (this) {
             case ReplaceRoot _, Certified _, SetCertificateLife _ -> 2;
+            case CreateService(var service)
+            when !ServiceEntry.secrets(service.settings()).isEmpty() -> 5;
+            case UpdateService update
+            when !ServiceEntry.secrets(update.settings()).isEmpty() -> 5;
             case CreateService(var service) ->
                 service.hasTasks() ? 4 : service.ports().isEmpty() ? 1 : 3;
             case UpdateService(String _, List<PublishedPort> _, var settings) ->
                 settings.containsKey(ServiceEntry.RUN) ? 4 : 3;
             case OfferTasks _, PlanTasks _, ReportTasks _ -> 4;
+            case SealSecretsKey _, CreateSecret _, RemoveSecret _ -> 5;
             default -> 1;
         };
     }

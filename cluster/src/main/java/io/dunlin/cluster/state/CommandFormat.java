@@ -8,6 +8,7 @@ import io.dunlin.cluster.state.Command.AddRoot;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.Certified;
 import io.dunlin.cluster.state.Command.CreateNetwork;
+import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.CreateService;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.Found;
@@ -17,10 +18,12 @@ import io.dunlin.cluster.state.Command.RaiseLevel;
 import io.dunlin.cluster.state.Command.RemoveNetwork;
 import io.dunlin.cluster.state.Command.RemoveNode;
 import io.dunlin.cluster.state.Command.RemoveRoot;
+import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
 import io.dunlin.cluster.state.Command.ReportTasks;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
+import io.dunlin.cluster.state.Command.SealSecretsKey;
 import io.dunlin.cluster.state.Command.SetCertificateLife;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
@@ -77,6 +80,9 @@ final class CommandFormat {
                         .all(begun, (each, task) -> task.write(each))
                         .all(ended, ByteWriter::text);
             case ReportTasks(var node, var reports) -> out.small(24).text(node).all(reports, TaskReport::write);
+            case SealSecretsKey(var id, var byRoot) -> out.small(25).text(id).texts(byRoot);
+            case CreateSecret(var secret) -> secret.write(out.small(26));
+            case RemoveSecret(var name) -> out.small(27).text(name);
         }
     }
 
@@ -107,6 +113,9 @@ final class CommandFormat {
             case 22 -> new OfferTasks(in.text(), TaskMeans.read(in));
             case 23 -> new PlanTasks(in.small(), in.all(TaskEntry::read), in.all(ByteReader::text));
             case 24 -> new ReportTasks(in.text(), in.all(TaskReport::read));
+            case 25 -> new SealSecretsKey(in.text(), in.texts());
+            case 26 -> new CreateSecret(SecretEntry.read(in));
+            case 27 -> new RemoveSecret(in.text());
             default -> throw new MalformedBytes("no command has the number " + kind);
         };
     }

@@ -5,6 +5,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.ipam.Address;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -28,6 +29,9 @@ public record ServiceEntry(
         SortedMap<String, String> settings) {
     /** The setting that says what the tasks of a service run. Without it the service has none. */
     public static final String RUN = "run";
+
+    /** The setting that says what they ran before the last change of that. */
+    public static final String BEFORE = "before.run";
 
     /** The setting that says of which kind its tasks are. */
     public static final String KIND = "run.kind";
@@ -69,6 +73,20 @@ public record ServiceEntry(
         }
         var others = new TreeMap<>(settings);
         others.keySet().removeIf(key -> OF_TASKS.stream().anyMatch(key::startsWith));
+        return settings(others);
+    }
+
+    /** Returns the names of the secrets that tasks get by these settings. */
+    static List<String> secrets(Map<String, String> settings) {
+        return TaskText.of(settings.getOrDefault(RUN, "")).secrets();
+    }
+
+    /** Gives up the way back to what tasks ran before, if that needs this secret. */
+    ServiceEntry withoutSecret(String secret) {
+        var others = new TreeMap<>(settings);
+        if (TaskText.of(settings.getOrDefault(BEFORE, "")).secrets().contains(secret)) {
+            others.remove(BEFORE);
+        }
         return settings(others);
     }
 

@@ -100,6 +100,10 @@ final class Services {
         return Outcome.DONE;
     }
 
+    void forgetSecret(String name) {
+        byId.replaceAll((_, service) -> service.withoutSecret(name));
+    }
+
     private static Outcome notFound(String id) {
         return Outcome.refused(Reason.NOT_FOUND, "service " + id + " not found");
     }

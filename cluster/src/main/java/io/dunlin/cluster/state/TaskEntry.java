@@ -2,6 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
+import java.util.List;
 
 /**
  * One instance of a service on one node.
@@ -48,6 +49,11 @@ public record TaskEntry(
     /** Returns the beginning of a task's id. */
     public static String shortId(String id) {
         return id.substring(0, Math.min(OF_ID, id.length()));
+    }
+
+    /** Returns the names of the secrets that it gets. */
+    public List<String> secrets() {
+        return TaskText.of(run).secrets();
     }
 
     public boolean isRunning() {

@@ -5,6 +5,7 @@ import io.dunlin.cluster.state.Command.AddRoot;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.Certified;
 import io.dunlin.cluster.state.Command.CreateNetwork;
+import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.CreateService;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.Found;
@@ -14,10 +15,12 @@ import io.dunlin.cluster.state.Command.RaiseLevel;
 import io.dunlin.cluster.state.Command.RemoveNetwork;
 import io.dunlin.cluster.state.Command.RemoveNode;
 import io.dunlin.cluster.state.Command.RemoveRoot;
+import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
 import io.dunlin.cluster.state.Command.ReportTasks;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
+import io.dunlin.cluster.state.Command.SealSecretsKey;
 import io.dunlin.cluster.state.Command.SetCertificateLife;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
@@ -106,6 +109,7 @@ public final class Views {
             case SetLevel(var node, int _) -> node::equals;
             case RaiseLevel _ -> _ -> true;
             case SetNode _, TurnToken _, CreateNetwork _, SetCertificateLife _, OfferTasks _ -> _ -> false;
+            case SealSecretsKey _, CreateSecret _, RemoveSecret _ -> _ -> false;
             case PlanTasks(int _, var begun, var ended) -> {
                 Set<String> tasks = Set.copyOf(ended);
                 yield among(Stream.concat(

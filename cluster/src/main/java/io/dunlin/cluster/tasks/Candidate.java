@@ -1,7 +1,9 @@
 package io.dunlin.cluster.tasks;
 
 import io.dunlin.cluster.state.Availability;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.TaskText;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -87,6 +89,9 @@ final class Candidate {
         }
         if (!place.means().kinds().contains(wanted.kind())) {
             return "not able to run its kind of tasks (" + wanted.kind() + ")";
+        }
+        if (place.node().level() < ClusterState.OF_SECRETS && TaskText.hasSecrets(wanted.run())) {
+            return "of a version without secrets";
         }
         for (Constraint constraint : wanted.constraints()) {
             if (!constraint.allows(place.node())) {

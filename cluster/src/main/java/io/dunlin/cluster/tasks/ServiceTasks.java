@@ -57,9 +57,6 @@ public record ServiceTasks(
     /** The time in which new tasks show that they work, also when the last one is exchanged. */
     private static final long TRIAL_MILLIS = Duration.ofMinutes(1).toMillis();
 
-    /** What tasks ran before the last change of {@link #run}. */
-    private static final String BEFORE = "before.run";
-
     /**
      * How tasks make way for those that run something newer.
      *
@@ -170,7 +167,7 @@ public record ServiceTasks(
         var after = new TreeMap<>(settings);
         String before = settings.get(ServiceEntry.RUN);
         if (before != null && !before.equals(run)) {
-            after.put(BEFORE, before);
+            after.put(ServiceEntry.BEFORE, before);
             after.put(CHANGED, Long.toString(nowMillis));
         }
         after.keySet().removeAll(List.of(START_FIRST, TAKEN_BACK, WENT_BACK));
@@ -180,7 +177,7 @@ public record ServiceTasks(
 
     /** Returns the settings of a service whose tasks run again what they ran before the last change of that; empty if there was none. How many there are, and where, stays as it is. */
     public static SortedMap<String, String> before(SortedMap<String, String> settings, long nowMillis) {
-        String run = settings.get(BEFORE);
+        String run = settings.get(ServiceEntry.BEFORE);
         return run == null
                 ? Collections.emptySortedMap()
                 : read(settings).run(run).in(settings, nowMillis);
@@ -206,6 +203,6 @@ public record ServiceTasks(
         return (isChanging || nowMillis - number(settings, CHANGED) < TRIAL_MILLIS)
                 && settings.containsKey(TAKEN_BACK)
                 && !settings.containsKey(WENT_BACK)
-                && settings.containsKey(BEFORE);
+                && settings.containsKey(ServiceEntry.BEFORE);
     }
 }

@@ -125,7 +125,6 @@ class ManagerTest {
         assertThat(swarm.resumeWorker("w1").view()).contains(known);
     }
 
-    /** A port that anybody reaches: scanners, and those who want to keep others out. */
     @Test
     void anyManagerHearsWhetherANodeIsThereAndCanAskIt() throws Exception {
         Manager first = swarm.managers.getFirst();
@@ -146,6 +145,7 @@ class ManagerTest {
         assertThat(first.heard(Set.of(worker.node()))).isEmpty();
     }
 
+    /** A port that anybody reaches: scanners, and those who want to keep others out. */
     @Test
     void whoSaysNothingOrNonsenseKeepsNobodyOut() throws Exception {
         Manager manager = swarm.managers.getFirst();

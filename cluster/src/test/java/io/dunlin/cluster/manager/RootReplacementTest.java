@@ -11,9 +11,15 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.SecretEntry;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -119,5 +125,38 @@ class RootReplacementTest {
         Membership other = hosts.put(Memberships.restore(hosts.setup("host7", 7), hosts.at(7), Backup.read(backup)));
         first = other;
         join(8, Role.WORKER);
+    }
+
+    @Test
+    void secretsOutliveTheRootAndOpenForTheirTasksAlone() throws IOException {
+        Membership worker = join(3, Role.WORKER);
+        byte[] content = "42 ducks".getBytes(StandardCharsets.UTF_8);
+        String run = new TaskText(List.of("key"), "run").text();
+        for (Command command : List.of(
+                new Command.CreateSecret(
+                        new SecretEntry("k", "key", second.requireManager().seal("key", content), 0)),
+                new Command.CreateNetwork(NetworkEntry.of("a", "backend")),
+                new Command.CreateService(ServiceEntry.of("s", "a", "web")),
+                new Command.PlanTasks(0, List.of(TaskEntry.of("t", "s", 1, worker.node(), run)), List.of()))) {
+            assertThat(first.change(command)).isEqualTo(Outcome.DONE);
+        }
+        await(() -> ask(first, state -> state.tasks().size() == 1));
+        String before = ask(first, ClusterState::roots).getFirst();
+        first.requireManager().replaceRoot();
+        await(() -> waiting(first).toString(), () -> isReplaced(first, before) && isReplaced(second, before));
+        assertThat(worker.secret("key")).isEqualTo(content);
+        assertThatThrownBy(() -> join(4, Role.WORKER).secret("key"))
+                .hasMessageContaining("no task of this node gets secret key");
+
+        byte[] backup = first.requireManager().backup().toBytes();
+        assertThat(new String(backup, StandardCharsets.ISO_8859_1))
+                .doesNotContain("42 ducks", Base64.getEncoder().withoutPadding().encodeToString(content));
+        first.close();
+        second.close();
+        Membership restored = hosts.put(Memberships.restore(hosts.setup("host7", 7), hosts.at(7), Backup.read(backup)));
+        assertThat(restored.change(
+                        new Command.PlanTasks(1, List.of(TaskEntry.of("u", "s", 2, restored.node(), run)), List.of())))
+                .isEqualTo(Outcome.DONE);
+        assertThat(restored.secret("key")).isEqualTo(content);
     }
 }

@@ -75,7 +75,7 @@ class RandomRequestsTest {
         String network = "n" + random.nextInt(12);
         String service = "s" + random.nextInt(12);
         String endpoint = "e" + random.nextInt(12);
-        return switch (random.nextInt(20)) {
+        return switch (random.nextInt(22)) {
             case 0 ->
                 new AddNode(Swarm.node("w" + random.nextInt(60), Role.WORKER), random.nextInt(4) == 0 ? node : "");
             case 1 ->
@@ -96,7 +96,7 @@ class RandomRequestsTest {
                         List.of(Address.parse("10.0." + random.nextInt(4) + "." + random.nextInt(256))));
             case 14 ->
                 random.nextInt(4) == 0
-                        ? new RaiseLevel(2 + random.nextInt(3))
+                        ? new RaiseLevel(2 + random.nextInt(4))
                         : new ReplaceRoot("root " + random.nextInt(), "sealed");
             case 16 -> new OfferTasks(node, new TaskMeans(List.of("program"), new Resources(random.nextInt(9), 1)));
             case 17, 18 ->
@@ -108,6 +108,8 @@ class RandomRequestsTest {
                 var phase = List.of(TaskPhase.values()).get(random.nextInt(TaskPhase.values().length));
                 yield new ReportTasks(node, List.of(new TaskReport("t" + random.nextInt(20), phase, "why")));
             }
+            case 20 -> new Command.CreateSecret(new SecretEntry("id", endpoint, "sealed", 1));
+            case 21 -> new Command.RemoveSecret(endpoint);
             case 15 -> new Certified(random.nextInt(8) == 0 ? Swarm.MANAGER : "w" + random.nextInt(60));
             default -> new Attach(network, random.nextBoolean() ? Swarm.MANAGER : node, endpoint, List.of());
         };

@@ -12,6 +12,7 @@ import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmNetworkSpec;
 import io.dunlin.swarm.SwarmRole;
+import io.dunlin.swarm.SwarmSecret;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.TaskOutput;
@@ -29,12 +30,14 @@ public final class ManagedSwarm implements Swarm {
     private final ManagedNetworks networks;
     private final ManagedServices services;
     private final ManagedTasks tasks;
+    private final ManagedSecrets secrets;
 
     /** @param part of the node in its swarm, which has heard from managers */
     public ManagedSwarm(SwarmPart part, Host host, OverlayNode node) {
         this.part = part;
         this.nodes = new ManagedNodes(part, node);
         this.networks = new ManagedNetworks(part, host);
+        this.secrets = new ManagedSecrets(part, host);
         this.tasks = new ManagedTasks(part, host);
         this.services = new ManagedServices(part, host, node, tasks);
     }
@@ -170,5 +173,25 @@ public final class ManagedSwarm implements Swarm {
     @Override
     public SwarmService removeService(@Nullable String network, String service) throws IOException {
         return services.remove(network, service);
+    }
+
+    @Override
+    public List<SwarmSecret> secrets() throws IOException {
+        return secrets.all();
+    }
+
+    @Override
+    public SwarmSecret secret(String secret) throws IOException {
+        return secrets.find(secret);
+    }
+
+    @Override
+    public SwarmSecret createSecret(String name, byte[] content) throws IOException {
+        return secrets.create(name, content);
+    }
+
+    @Override
+    public SwarmSecret removeSecret(String secret) throws IOException {
+        return secrets.remove(secret);
     }
 }

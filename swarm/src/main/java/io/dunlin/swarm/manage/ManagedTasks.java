@@ -60,7 +60,8 @@ record ManagedTasks(SwarmPart part, Host host) {
                 ServiceTasks.before(before.settings(), host.clock().millis());
         if (settings.isEmpty()) {
             throw new IllegalStateException(
-                    "service " + before.name() + " cannot go back: its tasks have always run what they run now");
+                    "service " + before.name()
+                            + " cannot go back: its tasks have always run what they run now, or used a secret before that was removed since");
         }
         set(manager, before, settings);
     }

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.cluster.state.Resources;
+import io.dunlin.cluster.state.TaskText;
 import io.dunlin.cluster.tasks.Constraint;
 import io.dunlin.cluster.tasks.ServiceTasks;
 import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +59,9 @@ public final class TaskSettings {
 
     private static String write(TaskSpec spec) {
         try {
-            return JSON.writeValueAsString(spec.toMap());
+            List<String> secrets =
+                    spec.secrets().stream().map(TaskSecret::source).distinct().toList();
+            return new TaskText(secrets, JSON.writeValueAsString(spec.toMap())).text();
         } catch (JacksonException e) {
             throw new IllegalStateException("a map of texts is always JSON", e);
         }
@@ -70,7 +74,8 @@ public final class TaskSettings {
      */
     public static TaskSpec read(String run) {
         try {
-            return TaskSpec.of(JSON.readValue(run, new TypeReference<Map<String, List<String>>>() {}));
+            return TaskSpec.of(
+                    JSON.readValue(TaskText.of(run).forNodes(), new TypeReference<Map<String, List<String>>>() {}));
         } catch (JacksonException e) {
             throw new IllegalArgumentException("what the task runs is written as later versions do", e);
         }

@@ -8,6 +8,7 @@ import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.programs.TaskFiles.Started;
 import java.io.File;
@@ -52,6 +53,12 @@ public record Programs(Path directory) implements TaskRunner {
             trap : HUP INT QUIT TERM USR1 USR2
             "$@"
             echo $? > "$status.new" && mv "$status.new" "$status"
+            """;
+
+    /** Shows a task its secrets. Nobody else sees the mount, as {@code ip netns exec} has made a mount namespace (ip-netns(8)). The task's own PATH may lack the tools. */
+    private static final String SHOW_SECRETS = """
+            (PATH=$1; mkdir -p -m 755 "$3" && mount --bind -o ro "$2" "$3") || exit 125
+            shift 3; exec "$@"
             """;
 
     /** Says why this host runs no programs; empty: it does. */
@@ -148,7 +155,8 @@ public record Programs(Path directory) implements TaskRunner {
         return running(task, process, process.onExit().thenApply(_ -> EXIT_OF_KILLED), endpoint, files);
     }
 
-    private static Endpoint attach(OverlayNetwork network, EndpointSpec endpoint) throws IOException {
+    /** Attaches a task, with a way to the outside unless its network is internal. */
+    public static Endpoint attach(OverlayNetwork network, EndpointSpec endpoint) throws IOException {
         return network.attach(
                 endpoint, network.spec().isInternal() ? EndpointOptions.DEFAULT : EndpointOptions.DEFAULT.gateway());
     }
@@ -158,7 +166,14 @@ public record Programs(Path directory) implements TaskRunner {
         var command = new ArrayList<>(List.of("setsid", "sh", "-c", ENTER, "sh", namespace));
         new Limits(CONTROL_GROUPS)
                 .make(task.id(), spec).stream().map(Path::toString).forEach(command::add);
-        command.addAll(List.of("--", "sh", "-c", RUN, "sh", files.status().toString()));
+        command.add("--");
+        if (!spec.secrets().isEmpty()) {
+            var secrets = new SecretFiles(task.id());
+            secrets.write(task);
+            command.addAll(List.of(
+                    "sh", "-c", SHOW_SECRETS, "sh", PATH, secrets.directory().toString(), TaskSecret.DIRECTORY));
+        }
+        command.addAll(List.of("sh", "-c", RUN, "sh", files.status().toString()));
         Map<String, String> environment = environment(task);
         if (spec.user().isPresent()) {
             HostUser user = HostUser.find(spec.user().get());
@@ -198,6 +213,7 @@ public record Programs(Path directory) implements TaskRunner {
             HostCommand.run("ip", "netns", "del", namespace);
         }
         new Limits(CONTROL_GROUPS).remove(task);
+        new SecretFiles(task).remove();
         files(task).forgetProgram();
     }
 

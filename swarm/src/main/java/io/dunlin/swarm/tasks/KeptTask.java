@@ -45,7 +45,7 @@ final class KeptTask {
      * @param service its name
      * @param ports that it has to listen on by TCP
      */
-    record Order(String id, String service, int slot, TaskSpec spec, Set<Integer> ports) {}
+    record Order(String id, String service, int slot, TaskSpec spec, Set<Integer> ports, FetchedSecrets secrets) {}
 
     /**
      * Describes a task. Nothing happens before {@link #start}.
@@ -63,6 +63,10 @@ final class KeptTask {
                 after.run();
             }
         });
+    }
+
+    String kind() {
+        return runner.kind();
     }
 
     void start() {
@@ -168,7 +172,8 @@ final class KeptTask {
         @Nullable RunningTask task = null;
         TaskRun.Outcome outcome;
         try {
-            var ordered = new OrderedTask(order.id(), order.service(), order.slot(), order.spec(), network.get());
+            var ordered = new OrderedTask(
+                    order.id(), order.service(), order.slot(), order.spec(), network.get(), order.secrets());
             task = start(ordered);
             outcome = new TaskRun(ordered, task, order.ports(), network, reports, host, unwanted).watch();
         } catch (IOException | RuntimeException e) {

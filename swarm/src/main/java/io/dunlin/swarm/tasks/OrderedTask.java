@@ -4,14 +4,23 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskSpec;
+import java.io.IOException;
 
 /** A task as its runner gets it. */
-record OrderedTask(String id, String service, int slot, TaskSpec spec, OverlayNetwork network) implements TaskOrder {
+record OrderedTask(String id, String service, int slot, TaskSpec spec, OverlayNetwork network, FetchedSecrets secrets)
+        implements TaskOrder {
     private static final int LONGEST_NAME = 63;
 
     @Override
     public String name() {
         String ending = (slot == 0 ? "." : "." + slot + ".") + TaskEntry.shortId(id);
         return service.substring(0, Math.min(service.length(), LONGEST_NAME - ending.length())) + ending;
+    }
+
+    @Override
+    public byte[] secret(String name) throws IOException {
+        boolean isOwn =
+                spec.secrets().stream().anyMatch(secret -> secret.source().equals(name));
+        return isOwn ? secrets.get(name) : TaskOrder.super.secret(name);
     }
 }

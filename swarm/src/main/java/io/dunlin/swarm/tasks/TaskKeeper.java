@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the tasks that managers give to this node. What managers say is looked at on a thread of its own, and each task has another one. */
 public final class TaskKeeper implements AutoCloseable {
@@ -48,6 +49,7 @@ public final class TaskKeeper implements AutoCloseable {
     private final SwarmPart part;
     private final Host host;
     private final Map<String, TaskRunner> runners;
+    private final ReadyRunners ready;
     private final Resources room;
     private final TaskNetworks networks;
     private final Consumer<String> lines;
@@ -56,7 +58,7 @@ public final class TaskKeeper implements AutoCloseable {
     private final BlockingQueue<News> last = new ArrayBlockingQueue<>(1);
     private final Consumer<News> listener = this::heard;
     private final Thread thread;
-    private boolean hasOffered; // on the thread
+    private @Nullable List<String> offered; // on the thread
     private boolean isClosed; // under this
 
     /**
@@ -76,6 +78,7 @@ public final class TaskKeeper implements AutoCloseable {
         this.part = part;
         this.host = host;
         this.runners = runners.stream().collect(Collectors.toMap(TaskRunner::kind, runner -> runner));
+        this.ready = new ReadyRunners(runners, lines);
         this.room = room;
         this.networks = networks;
         this.lines = lines;
@@ -89,7 +92,7 @@ public final class TaskKeeper implements AutoCloseable {
     private byte[] answer(byte[] asked) {
         try {
             OutputQuestion question = OutputQuestion.read(asked);
-            for (TaskRunner runner : runners.values()) {
+            for (TaskRunner runner : ready.all()) {
                 TaskOutput output = runner.output(
                         question.task(),
                         question.position(),
@@ -135,11 +138,7 @@ public final class TaskKeeper implements AutoCloseable {
                 .filter(NodeView.Task::isWanted)
                 .map(NodeView.Task::id)
                 .collect(Collectors.toSet());
-        if (!hasOffered) {
-            runners.values().forEach(runner -> sweep(runner, wanted));
-            reports.offer(new TaskMeans(runners.keySet().stream().sorted().toList(), room));
-            hasOffered = true;
-        }
+        ready.look().forEach(runner -> sweep(runner, wanted));
         synchronized (this) {
             if (isClosed) {
                 return; // while this looked
@@ -152,13 +151,28 @@ public final class TaskKeeper implements AutoCloseable {
             for (NodeView.Task task : tasks) {
                 if (!kept.containsKey(task.id())) {
                     if (!task.isWanted()) {
-                        runners.values().forEach(runner -> forget(runner, task.id()));
+                        ready.all().forEach(runner -> forget(runner, task.id()));
                         reports.tell(task.id(), TaskPhase.ENDED, ""); // in an earlier life of this node
                     } else if (!task.isComplete()) {
                         begin(view, task);
                     }
                 }
             }
+            offer();
+        }
+    }
+
+    /** A node that starts before its container engine keeps the tasks that it has, as their containers may run. */
+    private void offer() {
+        List<String> kinds = Stream.concat(
+                        ready.all().stream().map(TaskRunner::kind),
+                        kept.values().stream().map(KeptTask::kind))
+                .distinct()
+                .sorted()
+                .toList();
+        if (!kinds.equals(offered)) {
+            reports.offer(new TaskMeans(kinds, room));
+            offered = kinds;
         }
     }
 
@@ -186,7 +200,8 @@ public final class TaskKeeper implements AutoCloseable {
             TaskRunner runner = Optional.ofNullable(runners.get(spec.kind()))
                     .orElseThrow(() -> new IllegalArgumentException("this node runs no tasks of kind " + spec.kind()));
             String name = service.get().name();
-            var order = new KeptTask.Order(task.id(), name, task.slot(), spec, ports(service.get()));
+            var order = new KeptTask.Order(
+                    task.id(), name, task.slot(), spec, ports(service.get()), new FetchedSecrets(part));
             lines.accept("service " + name + " has a task here: " + spec);
             var added = new KeptTask(
                     order, new TaskNetwork(networks, network.get()), runner, reports, host, () -> ended(order, runner));

@@ -1,0 +1,27 @@
+package io.dunlin.cli.swarm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.cli.control.Request;
+import io.dunlin.cli.control.RequestFields;
+import io.dunlin.swarm.Swarm;
+import java.io.IOException;
+import java.util.List;
+
+/** Removes a secret. The answer is the secret as it was. */
+record RemoveSecretRequest(Swarm swarm) implements Request {
+    @Override
+    public String name() {
+        return "remove-secret";
+    }
+
+    @Override
+    public String form() {
+        return "{\"ask\":\"remove-secret\",\"secret\":SECRET}";
+    }
+
+    @Override
+    public Answer answer(JsonNode request) throws IOException {
+        String secret = new RequestFields(request, "ask", "secret").required("secret");
+        return Answer.of(SecretsReply.of(List.of(swarm.removeSecret(secret))));
+    }
+}

@@ -1,0 +1,98 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.identity.Identifiers;
+import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.Seal;
+import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Command.SealSecretsKey;
+import io.dunlin.cluster.state.SecretEntry;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Seals secrets for the managers' log, and opens them for the nodes whose tasks need them. The log never has one in the clear, nor their key. Any thread. */
+record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
+    interface RootSeals {
+        /** Returns the seal of each root that this manager has, by the roots' certificates. */
+        Map<String, Seal> get() throws GeneralSecurityException;
+    }
+
+    /** Encrypts a secret. The first one makes the swarm's key. */
+    String seal(String name, byte[] content) throws IOException {
+        try {
+            if (sealedKey().isEmpty()) {
+                makeKey();
+            }
+            return new Seal(key()).close(name, content, random);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot encrypt secret " + name, e);
+        }
+    }
+
+    private Optional<SealSecretsKey> sealedKey() throws IOException {
+        return swarm.read(state -> state.secrets().key());
+    }
+
+    private void makeKey() throws IOException, GeneralSecurityException {
+        Manager.require(swarm.change(new Command.RaiseLevel(ClusterState.OF_SECRETS)));
+        // If this is refused, another manager was first, and its key does as well.
+        var _ = swarm.change(sealed(Identifiers.next(random), Seal.newKey(random), roots.get()));
+    }
+
+    /** Lets the root that is about to replace the one in use open the secrets, too. */
+    void admit(RootAuthority next) throws IOException, GeneralSecurityException {
+        Optional<SealSecretsKey> before = sealedKey();
+        if (before.isPresent()) {
+            var seals = new HashMap<>(roots.get());
+            seals.put(next.certificatePem(), next.secretsSeal());
+            Manager.require(swarm.change(sealed(before.get().id(), key(), seals)));
+        }
+    }
+
+    private SealSecretsKey sealed(String id, byte[] key, Map<String, Seal> seals) throws GeneralSecurityException {
+        var byRoot = new TreeMap<String, String>();
+        for (Map.Entry<String, Seal> root : seals.entrySet()) {
+            byRoot.put(root.getKey(), root.getValue().close(id, key, random));
+        }
+        return new SealSecretsKey(id, byRoot);
+    }
+
+    private byte[] key() throws IOException, GeneralSecurityException {
+        SealSecretsKey key = swarm.find(state -> state.secrets().key());
+        for (Map.Entry<String, Seal> root : roots.get().entrySet()) {
+            String sealed = key.byRoot().get(root.getKey());
+            if (sealed != null) {
+                return root.getValue().open(key.id(), sealed);
+            }
+        }
+        throw new IOException("this manager has no root that opens the swarm's secrets");
+    }
+
+    /**
+     * Decrypts a secret for a node.
+     *
+     * @throws Refused unless the node is to run a task that gets this secret
+     */
+    byte[] open(String node, String name) throws IOException {
+        SecretEntry secret = swarm.read(state -> state.secrets().named(name).filter(_ -> isNeeded(state, node, name)))
+                .orElseThrow(() -> new Refused("no task of this node gets secret " + name));
+        try {
+            return new Seal(key()).open(name, secret.sealed());
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot decrypt secret " + name, e);
+        }
+    }
+
+    private static boolean isNeeded(ClusterState state, String node, String name) {
+        return state.tasks().stream()
+                .anyMatch(task -> task.node().equals(node)
+                        && task.isWanted()
+                        && task.secrets().contains(name));
+    }
+}

@@ -1,0 +1,106 @@
+package io.dunlin.swarm;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A secret of the swarm as a file of a task.
+ *
+ * @param source the secret's name
+ * @param target the file's name in {@value #DIRECTORY}, or for an image an absolute path
+ * @param uid the file's owner
+ * @param gid the file's group
+ * @param mode the file's permissions, as of chmod(2)
+ */
+public record TaskSecret(String source, String target, int uid, int gid, int mode) {
+    /** The directory in which tasks find their secrets. */
+    public static final String DIRECTORY = "/run/secrets";
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,63}");
+    private static final String FILE = "\\.?[A-Za-z0-9_][A-Za-z0-9_.-]*";
+    private static final Pattern TARGET = Pattern.compile(FILE + "|(/" + FILE + ")+");
+    private static final int LONGEST_TARGET = 255;
+    private static final int READ_BY_ALL = 0444;
+    private static final int ALL_PERMISSIONS = 0777;
+    private static final int OCTAL = 8;
+    private static final List<String> KEYS = List.of("source", "target", "uid", "gid", "mode");
+
+    public TaskSecret {
+        if (!NAME.matcher(source).matches()) {
+            throw new IllegalArgumentException(
+                    "secret \"" + source
+                            + "\": a name has up to 64 letters, digits, dots, underscores and hyphens, and begins with a letter or digit");
+        }
+        if (target.length() > LONGEST_TARGET || !TARGET.matcher(target).matches()) {
+            throw new IllegalArgumentException(
+                    "secret " + source + ", target \"" + target
+                            + "\": allowed is a file's name or an absolute path, of letters, digits, dots, underscores and hyphens");
+        }
+        if (uid < 0 || gid < 0 || (mode & ~ALL_PERMISSIONS) != 0) {
+            throw new IllegalArgumentException(
+                    "secret %s, uid %d, gid %d, mode %04o: allowed are numbers from 0, and modes up to 0777"
+                            .formatted(source, uid, gid, mode));
+        }
+        target = target.replaceFirst("^" + DIRECTORY + "/(?=[^/]+$)", "");
+    }
+
+    /** Describes a file that has the secret's name, and that all users in the task may read. */
+    public static TaskSecret named(String source) {
+        return new TaskSecret(source, source, 0, 0, READ_BY_ALL);
+    }
+
+    /**
+     * Reads a name, or {@code source=NAME,target=FILE,uid=0,gid=0,mode=0400}, where all but the source may be left out.
+     *
+     * @throws IllegalArgumentException naming what is allowed
+     */
+    public static TaskSecret parse(String text) {
+        if (!text.contains("=")) {
+            return named(text.strip());
+        }
+        var parts = new HashMap<String, String>();
+        for (String part : text.split(",", -1)) {
+            String[] pair = part.split("=", 2);
+            String key = pair[0].strip().toLowerCase(Locale.ROOT).replaceFirst("^src$", "source");
+            if (pair.length < 2 || !KEYS.contains(key) || parts.put(key, pair[1].strip()) != null) {
+                throw unreadable(text, null);
+            }
+        }
+        String source = parts.get("source");
+        if (source == null) {
+            throw unreadable(text, null);
+        }
+        try {
+            return new TaskSecret(
+                    source,
+                    parts.getOrDefault("target", source),
+                    Integer.parseInt(parts.getOrDefault("uid", "0")),
+                    Integer.parseInt(parts.getOrDefault("gid", "0")),
+                    Integer.parseInt(parts.getOrDefault("mode", Integer.toOctalString(READ_BY_ALL)), OCTAL));
+        } catch (NumberFormatException e) {
+            throw unreadable(text, e);
+        }
+    }
+
+    private static IllegalArgumentException unreadable(String text, @Nullable Exception cause) {
+        return new IllegalArgumentException(
+                "secret \"" + text
+                        + "\": allowed are NAME and source=NAME[,target=FILE][,uid=NUMBER][,gid=NUMBER][,mode=0400]",
+                cause);
+    }
+
+    /** Returns the absolute path at which the task sees the file. */
+    public String path() {
+        return target.startsWith("/") ? target : DIRECTORY + "/" + target;
+    }
+
+    /** Returns the form that {@link #parse} reads. */
+    @Override
+    public String toString() {
+        return "source=" + source + ",target=" + target + ",uid=" + uid + ",gid=" + gid + ",mode=0"
+                + Integer.toOctalString(mode);
+    }
+}

@@ -1,0 +1,58 @@
+package io.dunlin.swarm.manage;
+
+import io.dunlin.cluster.identity.Identifiers;
+import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.SecretEntry;
+import io.dunlin.swarm.SwarmSecret;
+import io.dunlin.swarm.TaskSecret;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+
+/** The secrets of a swarm, as managers know them. */
+record ManagedSecrets(SwarmPart part, Host host) {
+    private record Described(String id, String name, Instant created) implements SwarmSecret {}
+
+    private static SwarmSecret describe(SecretEntry secret) {
+        return new Described(secret.id(), secret.name(), Instant.ofEpochMilli(secret.sinceMillis()));
+    }
+
+    List<SwarmSecret> all() throws IOException {
+        return part.requireManager().read(state -> state.secrets().all()).stream()
+                .map(ManagedSecrets::describe)
+                .toList();
+    }
+
+    SwarmSecret find(String secret) throws IOException {
+        return all().stream()
+                .filter(each -> each.name().equals(secret) || each.id().equals(secret))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "secret " + secret + " not found: \"overlay-node secret ls\" shows those there are"));
+    }
+
+    SwarmSecret create(String name, byte[] content) throws IOException {
+        var _ = TaskSecret.named(name); // refuses a name that no task could ask for
+        if (content.length == 0 || content.length > SwarmSecret.MOST_BYTES) {
+            throw new IllegalArgumentException(
+                    "secret " + name + " has " + content.length + " bytes: allowed are 1 to " + SwarmSecret.MOST_BYTES);
+        }
+        Agreement manager = part.requireManager();
+        var entry = new SecretEntry(
+                Identifiers.next(host.random()),
+                name,
+                manager.seal(name, content),
+                host.clock().millis());
+        Decisions.make(manager, new Command.CreateSecret(entry));
+        return describe(manager.find(state -> state.secrets().named(name)));
+    }
+
+    SwarmSecret remove(String secret) throws IOException {
+        SwarmSecret before = find(secret);
+        Decisions.make(part.requireManager(), new Command.RemoveSecret(before.name()));
+        return before;
+    }
+}

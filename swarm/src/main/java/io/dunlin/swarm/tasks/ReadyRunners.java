@@ -1,0 +1,43 @@
+package io.dunlin.swarm.tasks;
+
+import io.dunlin.swarm.TaskRunner;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/** Finds out which of a node's runners can start tasks. One that could once stays ready: an engine that restarts is no reason to move its containers. Any thread. */
+final class ReadyRunners {
+    private final List<TaskRunner> waiting;
+    private final List<TaskRunner> ready = new CopyOnWriteArrayList<>();
+    private final Set<String> said = new HashSet<>();
+    private final Consumer<String> lines;
+
+    ReadyRunners(List<TaskRunner> runners, Consumer<String> lines) {
+        this.waiting = new ArrayList<>(runners);
+        this.lines = lines;
+    }
+
+    List<TaskRunner> all() {
+        return List.copyOf(ready);
+    }
+
+    /** Asks the runners that wait, and returns those that have become ready. */
+    synchronized List<TaskRunner> look() {
+        var found = new ArrayList<TaskRunner>();
+        for (TaskRunner runner : waiting) {
+            Optional<String> obstacle = runner.waitsFor();
+            if (obstacle.isEmpty()) {
+                found.add(runner);
+            } else if (said.add(runner.kind())) {
+                lines.accept("this node takes no tasks of kind " + runner.kind() + " for now: " + obstacle.get());
+            }
+        }
+        waiting.removeAll(found);
+        ready.addAll(found);
+        return found;
+    }
+}
