@@ -54,13 +54,16 @@ class Hosts:
                 raise RuntimeError(f"not within {seconds} s: {what}")
             time.sleep(0.1)
 
-    def wire(self):
+    def wire(self, through=None):
+        """Makes the namespaces. With `through`, the veths of A and B end in that one, as toA and toB."""
         for name in self.names:
             run("ip", "netns", "add", self.ns(name))
             run("ip", "-n", self.ns(name), "link", "set", "lo", "up")
             self.inside(name, "sysctl", "-qw", "net.ipv4.ip_local_port_range=1024 65535")
-        run("ip", "link", "add", "ul0", "mtu", "1500", "netns", self.ns("A"), "type", "veth", "peer", "name", "ul0", "mtu", "1500",
-            "netns", self.ns("B"))
+        for name, far, device in [("A", through, "toA"), ("B", through, "toB")] if through else [("A", "B", "ul0")]:
+            run("ip", "link", "add", "ul0", "mtu", "1500", "netns", self.ns(name), "type", "veth", "peer", "name", device, "mtu", "1500",
+                "netns", self.ns(far))
+            run("ip", "-n", self.ns(far), "link", "set", device, "up")
         for name, host in (("A", 1), ("B", 2)):
             run("ip", "-n", self.ns(name), "addr", "add", f"192.168.39.{host}/24", "dev", "ul0")
             run("ip", "-n", self.ns(name), "link", "set", "ul0", "up")
