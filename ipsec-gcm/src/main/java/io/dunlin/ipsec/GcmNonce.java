@@ -12,22 +12,19 @@ final class GcmNonce {
     private static final int SEQUENCE = Aead.AAD + Integer.BYTES;
 
     private final Memory memory;
-    private final boolean isExtended;
+    private final int sequenceBytes;
 
     GcmNonce(int salt, Spi spi, boolean isExtended) {
         memory = Memory.allocate(SEQUENCE + Long.BYTES);
         memory.i32(Aead.NONCE, salt);
         memory.i32(Aead.AAD, spi.value());
-        this.isExtended = isExtended;
+        this.sequenceBytes = isExtended ? Long.BYTES : Integer.BYTES;
     }
 
     void set(long sequence, long iv) {
         memory.i64(IV, iv);
-        if (isExtended) {
-            memory.i64(SEQUENCE, sequence);
-        } else {
-            memory.i32(SEQUENCE, (int) sequence);
-        }
+        // Without a branch, so that code which was compiled for one kind serves the other.
+        memory.i64(SEQUENCE, sequence << Long.SIZE - sequenceBytes * Byte.SIZE);
     }
 
     Memory memory() {
@@ -35,6 +32,6 @@ final class GcmNonce {
     }
 
     int aadLength() {
-        return Integer.BYTES + (isExtended ? Long.BYTES : Integer.BYTES);
+        return Integer.BYTES + sequenceBytes;
     }
 }

@@ -24,6 +24,9 @@ public final class InboundSa {
     private final boolean isIvSequence;
     private final ReplayWindow window;
 
+    /** All bits where the IV is the whole number, else none. A mask, so that code which was compiled for one kind serves the other. */
+    private final long ofIv;
+
     /** As the window has it, or had it a moment ago: a number that has come since is found out by {@link #accept}. */
     @SuppressWarnings("UnusedVariable") // through HIGHEST
     private long highest;
@@ -52,6 +55,7 @@ public final class InboundSa {
         this.key = key;
         this.isExtended = isExtended;
         this.isIvSequence = isIvSequence;
+        this.ofIv = isExtended && isIvSequence ? -1 : 0;
         this.window = new ReplayWindow(first, window);
         this.highest = this.window.highest();
     }
@@ -73,11 +77,11 @@ public final class InboundSa {
      * came, that is seen without the lock, which took 2 % of what a node spent on receiving.
      */
     long expect(int low, long iv) {
-        if (isExtended
-                && isIvSequence
-                && (int) iv == low
-                && Long.compareUnsigned(iv, (long) HIGHEST.getOpaque(this)) > 0) {
-            return iv;
+        long known = (long) HIGHEST.getOpaque(this);
+        long guessed = known & -1L << Integer.SIZE | Integer.toUnsignedLong(low);
+        long sequence = iv & ofIv | guessed & ~ofIv;
+        if ((int) sequence == low && sequence - known > 0 && sequence - known < Integer.MAX_VALUE) {
+            return sequence;
         }
         return lookUp(low, iv);
     }

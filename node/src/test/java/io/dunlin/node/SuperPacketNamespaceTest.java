@@ -7,6 +7,7 @@ import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.testkit.Program;
 import io.dunlin.testkit.Transport;
+import io.dunlin.vxlan.io.KernelRelease;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.packet.Counter;
 import java.io.ByteArrayOutputStream;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -118,6 +120,50 @@ class SuperPacketNamespaceTest {
         }
         assertThat(a.stats().counters().get(Counter.SEGMENTS_CUT)).isGreaterThan(segments / 2);
         assertThat(b.stats().counters().get(Counter.SEGMENTS_JOINED)).isGreaterThan(segments / 2);
+    }
+
+    /** w2 hands the stream on to a namespace behind it, over a link without offloads: its kernel has to cut and sum what it got in one piece. */
+    @Test
+    void packetsBeyond64KibPassAWorkloadThatForwardsThem(@TempDir Path directory) throws IOException {
+        Hosts.assumePossible("nft");
+        start(1500);
+        lab.namespace("far");
+        lab.run("w2", "sh", "-ec", """
+                ip link add near type veth peer name far netns "$1"
+                ip address add 172.16.0.1/24 dev near; ip link set near up
+                ethtool -K near tx off tso off gso off
+                echo 1 > /proc/sys/net/ipv4/ip_forward
+                nft 'table ip t { chain nat { type nat hook prerouting priority -100; tcp dport 7000 dnat to 172.16.0.2; }
+                    chain big { type filter hook forward priority 0; meta length > 65535 counter; }; }'
+                """, "sh", lab.path("far").toString()).orFail();
+        lab.run(
+                        "far",
+                        "sh",
+                        "-ec",
+                        "ip address add 172.16.0.2/24 dev far; ip link set far up; ip route add default via 172.16.0.1; ethtool -K far rx off")
+                .orFail();
+        var content = new byte[64 << 20];
+        new Random(1).nextBytes(content);
+        Path sent = Files.write(directory.resolve("sent"), content);
+        Path received = directory.resolve("received");
+
+        Process server = lab.start("far", "socat", "-u", "-b262144", "TCP-LISTEN:7000", "CREATE:" + received);
+        lab.run(
+                        "w1",
+                        Duration.ofMinutes(2),
+                        "socat",
+                        "-u",
+                        "-b1048576",
+                        "OPEN:" + sent,
+                        "TCP:10.0.0.3:7000,retry=100,interval=0.1")
+                .orFail();
+        server.onExit().join();
+
+        assertThat(Files.mismatch(sent, received)).isEqualTo(-1);
+        assertThat(lab.run("far", "nstat", "-asz", "TcpInCsumErrors").output()).containsPattern("TcpInCsumErrors +0 ");
+        assertThat(lab.run("w2", "nft", "list", "ruleset").output())
+                .containsPattern(KernelRelease.here().isAtLeast(6, 3) ? "packets [1-9]" : "packets 0");
+        assertThat(lab.run("w2", "ip", "link", "show", "eth0").output()).contains("qdisc noqueue");
     }
 
     /** From w1 to w2. */

@@ -1,5 +1,6 @@
 package io.dunlin.vxlan;
 
+import io.dunlin.vxlan.io.KernelRelease;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpHeader;
@@ -10,7 +11,6 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
 import java.util.Arrays;
-import java.util.regex.Pattern;
 
 /**
  * Joins consecutive segments of one flow, as they arrived in one batch, into a super-packet that a device takes as one: what {@link
@@ -26,7 +26,8 @@ import java.util.regex.Pattern;
  *   <li>it has no flag but ACK and ECE, and PSH or FIN, which end the super-packet
  *   <li>it is not longer than the first one; one that is shorter ends the super-packet
  *   <li>its checksum and the first one's are right, or {@linkplain PacketBatch#isChecksumPartial partial}: the receiving kernel will not look
- *       at them again. UDP without a checksum stays as it is.
+ *       at them again. UDP without a checksum stays as it is. What {@linkplain PacketBatch#isOpened came sealed} is not summed: the cipher
+ *       has proven that the underlay changed nothing.
  * </ul>
  *
  * <p>Flows do not stop each other: up to {@value #LANES} are joined side by side. Packets of one flow never overtake each other: one that
@@ -36,9 +37,6 @@ public final class GroCoalescer {
     private static final int LANES = 16;
     private static final int NO_CHECKSUM = 0;
     private static final int MAX_PACKET = 65_535;
-
-    /** Kernel releases, as {@code uname -r} has them. */
-    private static final Pattern RELEASE = Pattern.compile("(\\d{1,4})\\.(\\d{1,4}).*");
 
     private static final int LAST_ONLY = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
 
@@ -58,6 +56,7 @@ public final class GroCoalescer {
     /** First packets of all that has more than one, in their order. */
     private final int[] joined;
 
+    private final SegmentTrain train = new SegmentTrain();
     private final int mostDatagrams;
     private int joinedCount;
     private long segments;
@@ -68,7 +67,7 @@ public final class GroCoalescer {
      * @param capacity of the batches it will see
      */
     public GroCoalescer(int capacity) {
-        this(capacity, mostDatagrams(System.getProperty("os.version", "")));
+        this(capacity, mostDatagrams(KernelRelease.here().text()));
     }
 
     /** @param mostDatagrams that are joined to one */
@@ -84,13 +83,7 @@ public final class GroCoalescer {
      * @param release of the kernel
      */
     static int mostDatagrams(String release) {
-        var numbers = RELEASE.matcher(release);
-        if (!numbers.matches()) {
-            return 64;
-        }
-        int major = Integer.parseInt(numbers.group(1));
-        int minor = Integer.parseInt(numbers.group(2));
-        return major > 6 || major == 6 && minor >= 9 ? PacketBatch.MAX_SEGMENTS : 64;
+        return new KernelRelease(release).isAtLeast(6, 9) ? PacketBatch.MAX_SEGMENTS : 64;
     }
 
     /** Forgets the last batch. */
@@ -139,6 +132,38 @@ public final class GroCoalescer {
         } else {
             add(batch, index, vni);
         }
+    }
+
+    /**
+     * Joins the datagrams that follow a packet as its {@link SegmentTrain}. They begin with their VXLAN headers, and need no other stage.
+     *
+     * @param index the packet that {@link #addRepeating} has just had
+     * @return the index behind the last one that was joined
+     */
+    public int addTrain(PacketBatch batch, int index) {
+        int lane = lane(batch.flow(index));
+        if (first[lane] == PacketBatch.NO_PACKET || !batch.isPart(index) || batch.isChecksumPartial(index)) {
+            return index + 1;
+        }
+        int bytes = batch.length(index);
+        int most = batch.protocol(index) == IpProtocol.TCP ? PacketBatch.MAX_SEGMENTS : mostDatagrams;
+        int room = Math.min(most - parts[lane], (MAX_PACKET - headers[lane] - payload[lane]) / bytes);
+        int end = train.end(batch, index, headers[lane], Math.min(batch.count(), index + 1 + room));
+        for (int i = index + 1; i < end; i++) {
+            batch.strip(i, VxlanEncap.OVERHEAD + headers[lane]);
+            batch.join(first[lane], i - 1, i);
+        }
+        advance(lane, end - 1, end - 1 - index, bytes);
+        return end;
+    }
+
+    private void advance(int lane, int lastPart, int count, int bytesOfEach) {
+        last[lane] = lastPart;
+        parts[lane] += count;
+        payload[lane] += count * bytesOfEach;
+        nextSequence[lane] += count * bytesOfEach;
+        nextIdentification[lane] = nextIdentification[lane] + count & 0xffff;
+        segments += count;
     }
 
     private static int lane(int flow) {
@@ -225,7 +250,7 @@ public final class GroCoalescer {
     }
 
     private static boolean isChecksumRight(PacketBatch batch, int index) {
-        if (batch.isChecksumPartial(index)) {
+        if (batch.isOpened(index) || batch.isChecksumPartial(index)) {
             return true;
         }
         Memory memory = batch.memory();
@@ -245,7 +270,6 @@ public final class GroCoalescer {
             joined[joinedCount++] = head;
             segments++;
         }
-        segments++;
         boolean ends = bytes < batch.segmentSize(head);
         if (batch.protocol(index) == IpProtocol.TCP) {
             int ending = TcpHeader.flags(memory, batch.transport(index)) & LAST_ONLY;
@@ -257,11 +281,7 @@ public final class GroCoalescer {
         }
         batch.strip(index, headers[lane]);
         batch.join(head, last[lane], index);
-        last[lane] = index;
-        parts[lane]++;
-        payload[lane] += bytes;
-        nextSequence[lane] += bytes;
-        nextIdentification[lane] = nextIdentification[lane] + 1 & 0xffff;
+        advance(lane, index, 1, bytes);
         if (ends) {
             first[lane] = PacketBatch.NO_PACKET;
         }

@@ -130,7 +130,7 @@ final class Egress {
     /** Does for a device what it cannot do itself. */
     private static void adapt(PacketBatch batch, int from, int to, PacketDevice device) {
         for (int i = from; i < to; i++) {
-            if (batch.isDropped(i)) {
+            if (batch.isDropped(i) || batch.isPart(i)) {
                 continue;
             }
             if (batch.isSuperPacket(i)) {

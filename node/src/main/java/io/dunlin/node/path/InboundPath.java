@@ -108,49 +108,14 @@ public final class InboundPath {
         if (trace != null) {
             trace.received(batch, "underlay");
         }
+        open(trace);
         coalescer.begin();
         run.end();
         runGoal = null;
         runVni = 0;
         servedCount = 0;
-        for (int i = 0; i < batch.count(); i++) {
-            if (batch.isDropped(i)) {
-                continue;
-            }
-            esp.open(batch, i);
-            if (batch.isDropped(i)) {
-                continue;
-            }
-            if (trace != null && batch.isOpened(i)) {
-                trace.opened(batch, i);
-            }
-            // Within a run the trace would have nothing to tell of the stages.
-            if (trace == null && runGoal != null && run.goesOn(batch, i)) {
-                egress.toDevice(i, runGoal);
-                noteServed(i);
-                if (runGoal.device().takesSuperPackets(batch.protocol(i))) {
-                    coalescer.addRepeating(batch, i, runVni);
-                }
-                continue;
-            }
-            if (isProbe(i, nowNanos)) {
-                continue;
-            }
-            decap.decap(batch, i, table);
-            if (batch.isDropped(i)) {
-                continue;
-            }
-            if (decap.isArp(i) || decap.isIpv6(i) && NeighbourAnswer.isNeighbourDiscovery(batch, i)) {
-                answerNeighbour(i, table, nowNanos);
-                continue;
-            }
-            IpCheck.check(batch, i);
-            if (!batch.isDropped(i)) {
-                TunnelEcn.decapsulate(batch, i);
-            }
-            if (!batch.isDropped(i)) {
-                forward(i, table, trace, nowNanos);
-            }
+        for (int i = 0; i < batch.count(); ) {
+            i = take(i, table, trace, nowNanos);
         }
         coalescer.finish(batch);
         counters.add(Counter.SEGMENTS_JOINED, coalescer.joinedSegments());
@@ -160,6 +125,63 @@ public final class InboundPath {
             trace.finished(batch, egress);
         }
         return received;
+    }
+
+    private void open(@Nullable PacketTrace trace) {
+        for (int i = 0; i < batch.count(); i++) {
+            if (!batch.isDropped(i)) {
+                esp.open(batch, i);
+            }
+            if (trace != null && batch.isOpened(i)) {
+                trace.opened(batch, i);
+            }
+        }
+    }
+
+    /** Takes a datagram as far as the coalescer, with those that were cut from the same super-packet. Returns the index of the next one. */
+    private int take(int i, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
+        if (batch.isDropped(i)) {
+            return i + 1;
+        }
+        // Within a run the trace would have nothing to tell of the stages.
+        if (trace == null && runGoal != null && run.goesOn(batch, i)) {
+            return repeat(i, runGoal);
+        }
+        if (!isProbe(i, nowNanos)) {
+            check(i, table, trace, nowNanos);
+        }
+        return i + 1;
+    }
+
+    private int repeat(int i, Route.Local goal) {
+        noteServed(i);
+        int end = i + 1;
+        if (goal.device().takesSuperPackets(batch.protocol(i))) {
+            coalescer.addRepeating(batch, i, runVni);
+            end = coalescer.addTrain(batch, i);
+        }
+        for (int part = i; part < end; part++) {
+            egress.toDevice(part, goal);
+        }
+        return end;
+    }
+
+    private void check(int i, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
+        decap.decap(batch, i, table);
+        if (batch.isDropped(i)) {
+            return;
+        }
+        if (decap.isArp(i) || decap.isIpv6(i) && NeighbourAnswer.isNeighbourDiscovery(batch, i)) {
+            answerNeighbour(i, table, nowNanos);
+            return;
+        }
+        IpCheck.check(batch, i);
+        if (!batch.isDropped(i)) {
+            TunnelEcn.decapsulate(batch, i);
+        }
+        if (!batch.isDropped(i)) {
+            forward(i, table, trace, nowNanos);
+        }
     }
 
     /** Backends' answers, as they are after they were joined: one look for each super-packet. */

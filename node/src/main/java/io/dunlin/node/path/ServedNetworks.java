@@ -15,8 +15,7 @@ public final class ServedNetworks {
     }
 
     boolean has(int vni) {
-        int[] now = vnis;
-        return now.length > 0 && Arrays.binarySearch(now, vni) >= 0;
+        return Arrays.binarySearch(vnis, vni) >= 0;
     }
 
     /** Harmless if it is there. */

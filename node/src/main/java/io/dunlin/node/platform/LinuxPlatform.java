@@ -132,7 +132,7 @@ final class LinuxPlatform implements Platform {
         int sourcePorts = 4; // as traffic, which has more: packets of one batch leave from several sockets
         LinuxUdpSocket socket = LinuxUdpSocket.open(address, anyPort, sourcePorts, offloads);
         try {
-            List<TunDevice> cable = TunDevice.cable();
+            List<TunDevice> cable = TunDevice.cable(true);
             var compiler = new CompilerThreads(Path.of("/proc/self/task"));
             return new Loop(socket, cable.getFirst(), cable.getLast(), compiler::areBusy);
         } catch (IOException e) {

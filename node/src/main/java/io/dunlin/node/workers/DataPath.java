@@ -17,6 +17,8 @@ import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.UdpBatchSocket;
+import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
+import io.dunlin.vxlan.io.linux.UnusedPages;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -42,13 +44,19 @@ public final class DataPath implements AutoCloseable {
     /** Bytes of a slot: any IP packet. Untouched slots cost address space only. */
     private static final int ROOM = 65_535;
 
+    /** Batches of one source before the others have their turn. The acknowledgements of all of them then go back in one message, and wake the other side once. */
+    private static final int TURN = 2;
+
+    /** Bytes that fill a batch: seven super-packets, which a device may take as one. That saves more than it costs in the L2 cache (docs/adr/0035). */
+    static final int ENOUGH_BYTES = 400 << 10;
+
     private final int number;
     private final UdpBatchSocket underlay;
     private final AtomicReference<ForwardingTable> table;
     private final LongSupplier nanoClock;
     private final Worker worker;
-    private final PacketBatch outboundBatch = new PacketBatch(SLOTS, ROOM, BATCH);
-    private final PacketBatch inboundBatch = new PacketBatch(SLOTS, ROOM, BATCH);
+    private final PacketBatch outboundBatch = new PacketBatch(SLOTS, ROOM, BATCH, ENOUGH_BYTES);
+    private final PacketBatch inboundBatch = new PacketBatch(SLOTS, ROOM, BATCH, ENOUGH_BYTES);
     private final EspContexts esp = new EspContexts();
     private final OutboundPath outbound;
     private final Counters counters = new Counters();
@@ -81,6 +89,10 @@ public final class DataPath implements AutoCloseable {
         this.underlay = underlay;
         this.table = table;
         this.nanoClock = nanoClock;
+        if (underlay instanceof LinuxUdpSocket) {
+            UnusedPages.release(outboundBatch.memory());
+            UnusedPages.release(inboundBatch.memory());
+        }
         var icmpErrors = new IcmpErrorLimit();
         var stage = new ServiceStage(services, counters, icmpErrors);
         GatewayNames gatewayNames = names.forWorker(counters, this::answerLater);
@@ -95,15 +107,27 @@ public final class DataPath implements AutoCloseable {
         this.worker = new Worker(number == 0 ? node : node + "-" + number, poller, nanoClock, alarms, errors);
         worker.start();
         try {
-            worker.add("underlay socket", underlay, now -> {
-                int received = inbound.run(table.getAcquire(), trace, now);
-                forgetFinishedTrace();
-                return received;
-            });
+            worker.add(
+                    "underlay socket",
+                    underlay,
+                    turn(inboundBatch, now -> inbound.run(table.getAcquire(), trace, now)));
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
         }
+    }
+
+    /** Has a source go on while it fills batches, up to {@link #TURN} of them. */
+    private Poller.Duty turn(PacketBatch batch, Poller.Duty path) {
+        return now -> {
+            int received = 0;
+            int batches = 0;
+            do {
+                received += path.run(now);
+                forgetFinishedTrace();
+            } while (batch.isFull() && ++batches < TURN);
+            return received;
+        };
     }
 
     private void answerLater(GatewayNames.Late answer) {
@@ -132,11 +156,10 @@ public final class DataPath implements AutoCloseable {
     /** Takes packets from the device's queue for this worker from now on. */
     void serve(PacketDevice device, String endpoint, int vni) throws IOException {
         PacketDevice queue = device.queue(number);
-        worker.add("endpoint \"" + endpoint + "\"", queue, now -> {
-            int received = outbound.run(queue, vni, table.getAcquire(), trace, now);
-            forgetFinishedTrace();
-            return received;
-        });
+        worker.add(
+                "endpoint \"" + endpoint + "\"",
+                queue,
+                turn(outboundBatch, now -> outbound.run(queue, vni, table.getAcquire(), trace, now)));
     }
 
     /** Lets go of it. When this returns, no batch is under way that began before. */

@@ -99,9 +99,9 @@ public final class WarmUp implements AutoCloseable {
         var traffic = new WarmUpTraffic(WarmUpTraffic.THERE);
         var servedTraffic = new WarmUpTraffic(WarmUpServices.VIPS);
         try (var esp = new EspContexts();
-                var outboundBatch = new PacketBatch(SLOTS, ROOM, SLOTS * PacketBatch.MAX_SEGMENTS);
-                var inboundBatch = new PacketBatch(SLOTS, ROOM, SLOTS * PacketBatch.MAX_SEGMENTS);
-                var otherBatch = new PacketBatch(SLOTS, ROOM, SLOTS * PacketBatch.MAX_SEGMENTS)) {
+                var outboundBatch = batch();
+                var inboundBatch = batch();
+                var otherBatch = batch()) {
             if (engine != null) {
                 esp.adopt(associations(), engine);
             }
@@ -141,12 +141,14 @@ public final class WarmUp implements AutoCloseable {
                 WarmUpTraffic next = isServed ? servedTraffic : traffic;
                 if (round / 4 % BURST == 0) {
                     next.fillWithSmall(outboundBatch);
+                } else if (round / 4 % BURST == 1) {
+                    next.fillWithBulk(outboundBatch);
                 } else {
                     next.fill(outboundBatch, 1 + round / 4 % MOST_PACKETS);
                 }
                 workload.send(outboundBatch, 0, outboundBatch.count());
                 outbound.run(device, network, here, null, round);
-                for (int i = 0; i < MOST_PACKETS; i++) { // a batch is full with 64 KiB
+                for (int i = 0; i < MOST_PACKETS; i++) { // the last ones find nothing, as happens
                     (round % 8 == 0 ? other : inbound).run(there, null, round);
                 }
                 do {
@@ -156,6 +158,10 @@ public final class WarmUp implements AutoCloseable {
             }
             return true;
         }
+    }
+
+    private static PacketBatch batch() {
+        return new PacketBatch(SLOTS, ROOM, SLOTS * PacketBatch.MAX_SEGMENTS, DataPath.ENOUGH_BYTES);
     }
 
     private static int network(boolean isEncrypted, boolean isServed) {

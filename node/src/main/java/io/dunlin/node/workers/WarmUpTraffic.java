@@ -1,10 +1,12 @@
 package io.dunlin.node.workers;
 
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
+import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
@@ -39,6 +41,10 @@ final class WarmUpTraffic {
     static final int FLOWS = 2;
 
     private static final int SMALL = 1000;
+    private static final int ECHO = 64;
+
+    /** Super-packets of bulk from one that is irregular to the next. */
+    private static final int STEADY = 11;
 
     /** In a row, so that they are joined. */
     private static final int UNFINISHED = 3;
@@ -48,6 +54,8 @@ final class WarmUpTraffic {
     private static final int TTL = 64;
 
     private final List<Template> templates = new ArrayList<>();
+    private final List<Template> bulk = new ArrayList<>();
+    private int bulkTurn;
     private int turn;
     private int sequence;
 
@@ -60,6 +68,12 @@ final class WarmUpTraffic {
 
     /** @param goals where it goes, one of each version */
     WarmUpTraffic(List<IpAddress> goals) {
+        int segment = MTU - Ipv4Header.LENGTH - TCP_HEADER;
+        for (int payload : new int[] {
+            43 * segment, 3 * segment, 20 * segment + 2, 20 * segment + 1, 2 * segment, segment, 2 * segment + 2
+        }) {
+            bulk.add(tcp(HERE.getFirst(), goals.getFirst(), TcpHeader.FLAG_ACK | TcpHeader.FLAG_PSH, payload, segment));
+        }
         for (int version = 0; version < HERE.size(); version++) {
             IpAddress from = HERE.get(version);
             IpAddress to = goals.get(version);
@@ -79,6 +93,9 @@ final class WarmUpTraffic {
                 templates.add(udp(from, to, payload, 1200));
             }
             templates.add(complete(udp(from, to, 64, 1200)));
+            if (goals.equals(THERE)) {
+                templates.add(echo(from, to));
+            }
             for (int i = 0; i < UNFINISHED; i++) {
                 templates.add(unfinished(tcp(from, to, TcpHeader.FLAG_ACK, full, full)));
             }
@@ -104,6 +121,19 @@ final class WarmUpTraffic {
         UdpHeader.setDatagramLength(packet, at, length);
         UdpHeader.setChecksum(packet, at, partialChecksum(packet, IpProtocol.UDP, at));
         return new Template(packet, IpProtocol.UDP, at, at + UdpHeader.CHECKSUM, payload > segment ? segment : 0);
+    }
+
+    /** A ping is the first thing that people send. */
+    private Template echo(IpAddress from, IpAddress to) {
+        int protocol = from.isIpv4() ? IpProtocol.ICMP : IpProtocol.ICMPV6;
+        Memory packet = ip(from, to, protocol, ECHO);
+        int at = IpHeader.length(from);
+        packet.u8(at, from.isIpv4() ? IcmpHeader.ECHO_REQUEST : IcmpHeader.V6_ECHO_REQUEST);
+        if (from.isIpv4()) { // as the answers of Linux, it may be fragmented
+            packet.u16(Ipv4Header.FRAGMENT, 0);
+            Ipv4Header.setOwn(packet, 0, packet.size(), 1, Ipv4Header.sumOfShared(packet, 0, at));
+        }
+        return new Template(packet, protocol, at, NO_CHECKSUM, 0);
     }
 
     /** The same with its checksum complete, as a packet that the workload forwards. */
@@ -150,6 +180,18 @@ final class WarmUpTraffic {
                 add(batch, next);
             }
             turn = (turn + 1) % templates.size();
+        }
+    }
+
+    /** Fills the batch with a stream's super-packets. Now and then one is short or of another flow, or the acknowledgement goes on. */
+    void fillWithBulk(PacketBatch batch) {
+        batch.clear();
+        while (!batch.isFull()) {
+            bulkTurn++;
+            add(batch, bulk.get(bulkTurn % STEADY == 0 ? bulkTurn / STEADY % bulk.size() : 0));
+            if (bulkTurn % (STEADY - 1) == 0) {
+                turn = (turn + 1) % templates.size();
+            }
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The platform thread of the data path: a duty cycle that waits for devices and sockets, and takes one batch of each that is ready
- * through its path. It blocks when there is nothing to do. What other threads want of it comes as tasks, which run between two batches:
+ * through its path. It blocks when there is nothing to do, except in a {@link Dialogue}. What other threads want of it comes as tasks, which run between two batches:
  * when {@link #call} returns, no batch that began before is under way any more.
  */
 final class Worker implements AutoCloseable {
@@ -45,6 +45,7 @@ final class Worker implements AutoCloseable {
 
     // worker's thread
     private final Set<Pollable> watched = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Dialogue dialogue = new Dialogue();
     private boolean stopped;
 
     /**
@@ -173,8 +174,12 @@ final class Worker implements AutoCloseable {
      */
     private void runReady() {
         try {
-            int ready = poller.poll(timeout());
+
+            int ready = dialogue.isOn() ? look() : poller.poll(timeout());
             long now = nanoClock.getAsLong();
+            if (ready == 0) {
+                dialogue.heardNothing(now);
+            }
             for (Alarm alarm : alarms) {
                 ring(alarm, now);
             }
@@ -184,6 +189,12 @@ final class Worker implements AutoCloseable {
         } catch (IOException | RuntimeException | Error e) {
             errors.record("worker", e);
         }
+    }
+
+    @SuppressWarnings("ThreadPriorityCheck") // nothing depends on the yield but speed
+    private int look() throws IOException {
+        Thread.yield(); // the workload that is to answer may be waiting for this very processor
+        return poller.poll(0);
     }
 
     /** What fails again and again must not take the others' turn. */
@@ -199,7 +210,7 @@ final class Worker implements AutoCloseable {
 
     private void run(Poller.Duty duty, long now) {
         try {
-            duty.run(now);
+            dialogue.heard(duty, duty.run(now), now);
         } catch (IOException | RuntimeException | Error e) {
             errors.record("worker", e);
         }

@@ -48,17 +48,19 @@ public final class PacketBatch implements AutoCloseable {
      */
     public static final int HEAD_ROOM = 192;
 
+    /** Packets that the largest batch holds. */
+    public static final int MAX_CAPACITY = 16_384;
+
     /** Value of {@link #transport} where no transport header is in the packet, or nobody has looked yet. */
     public static final int NO_TRANSPORT = -1;
 
     /** Value of {@link #next} behind the last packet of a super-packet. */
     public static final int NO_PACKET = -1;
 
-    /**
-     * A batch is full with that many bytes, though it has slots left: the second half of a longer one would push the first out of the
-     * core's L2 cache before it is sent.
-     */
+    /** Bytes that fill a batch, unless it is told otherwise. */
     private static final int ENOUGH_BYTES = 64 << 10;
+
+    private static final int MOST_BYTES = 64 << 20;
 
     /** Bytes that a segment to be sealed has beside its head and its payload: what is prepended and what encryption appends. */
     private static final int SEALED_ROOM = 64;
@@ -76,6 +78,7 @@ public final class PacketBatch implements AutoCloseable {
     private final int slotSize;
     private final int room;
     private final int capacity;
+    private final int enoughBytes;
 
     private int slotsUsed;
     private int count;
@@ -129,19 +132,33 @@ public final class PacketBatch implements AutoCloseable {
      *     before that is too little for another slot.
      */
     public PacketBatch(int slots, int room, int capacity) {
+        this(slots, room, capacity, ENOUGH_BYTES);
+    }
+
+    /**
+     * As {@link #PacketBatch(int, int, int)}, for more or less than 64 KiB at a time.
+     *
+     * @param enoughBytes it is {@linkplain #isFull full} with so many, though it has slots left: 1 to 64 MiB
+     */
+    public PacketBatch(int slots, int room, int capacity, int enoughBytes) {
+        if (enoughBytes < 1 || enoughBytes > MOST_BYTES) {
+            throw new IllegalArgumentException(
+                    "batch that is full with " + enoughBytes + " bytes: allowed are 1 to " + MOST_BYTES);
+        }
         if (slots < 1 || slots > 1024) {
             throw new IllegalArgumentException("batch of " + slots + " slots: allowed are 1 to 1024");
         }
         if (room < 576 || room > 65_535) {
             throw new IllegalArgumentException("batch for packets of " + room + " bytes: allowed are 576 to 65535");
         }
-        if (capacity < slots + MAX_SEGMENTS || capacity > 16_384) {
+        if (capacity < slots + MAX_SEGMENTS || capacity > MAX_CAPACITY) {
             throw new IllegalArgumentException("batch of " + slots + " slots for " + capacity + " packets: allowed are "
                     + (slots + MAX_SEGMENTS) + " to 16384");
         }
         this.slots = slots;
         this.room = room;
         this.capacity = capacity;
+        this.enoughBytes = enoughBytes;
         this.slotSize = (HEADROOM + room + TAILROOM + 63) & ~63;
         this.memory = Memory.allocate(sideBySideStart() + sideBySideRoom());
         this.start = new int[capacity];
@@ -178,7 +195,7 @@ public final class PacketBatch implements AutoCloseable {
 
     /** All payload that a batch can hold, with what each of its segments may have around it. */
     private int sideBySideRoom() {
-        return ENOUGH_BYTES + room + capacity * (HEAD_ROOM + SEALED_ROOM);
+        return enoughBytes + room + capacity * (HEAD_ROOM + SEALED_ROOM);
     }
 
     /** The memory that {@link #start} counts in. */
@@ -218,12 +235,17 @@ public final class PacketBatch implements AutoCloseable {
 
     /** Whether it takes no more: all slots are used, or it has as much as is good to handle at once. */
     public boolean isFull() {
-        return slotsUsed == slots || bytes >= ENOUGH_BYTES || segments > capacity - MAX_SEGMENTS;
+        return slotsUsed == slots || bytes >= enoughBytes || segments > capacity - MAX_SEGMENTS;
     }
 
     /** Receives it has room for, even if each brings {@link #MAX_SEGMENTS} packets; at least one unless it is full. */
     public int receivesLeft() {
         return Math.min(slots - slotsUsed, (capacity - segments) / MAX_SEGMENTS);
+    }
+
+    /** Bytes that it takes before it is full. The last receive may bring more. */
+    public int bytesLeft() {
+        return Math.max(0, enoughBytes - bytes);
     }
 
     /** Forgets all packets. */

@@ -141,29 +141,25 @@ public final class Memory {
 
     /** Whether {@code bytes} bytes at two places are the same; for headers, so a few dozen at most. */
     public boolean areEqual(int one, int other, int bytes) {
+        // No early return: the compiler would bet that a word never differs which has not so far.
+        long differences = 0;
         int i = 0;
-        for (; i + 8 <= bytes; i += 8) {
-            if (hostI64(one + i) != hostI64(other + i)) {
-                return false;
-            }
+        for (; i < bytes - 7; i += 8) {
+            differences |= hostI64(one + i) ^ hostI64(other + i);
         }
         if (i + 4 <= bytes) {
-            if (hostI32(one + i) != hostI32(other + i)) {
-                return false;
-            }
+            differences |= hostI32(one + i) ^ hostI32(other + i);
             i += 4;
         }
         for (; i < bytes; i++) {
-            if (u8(one + i) != u8(other + i)) {
-                return false;
-            }
+            differences |= u8(one + i) ^ u8(other + i);
         }
-        return true;
+        return differences == 0;
     }
 
     /** Copies bytes to another place, which may overlap with the first. */
     public void copy(int from, int to, int bytes) {
-        MemorySegment.copy(segment, from, segment, to, bytes);
+        buffer.put(to, buffer, from, bytes);
     }
 
     /** Copies bytes to other memory. */

@@ -93,20 +93,46 @@ final class DatagramSender {
             mayGrow = false; // what leaves in two messages arrives in two, and would become two super-packets there
         }
         if (batch.isSideBySide(index)) {
-            for (int k = 0; k < segments; k++) {
-                int length = batch.datagramLength(index, k);
-                addDatagram(batch, index, length);
-                extendPiece(index, memory + batch.datagram(index, k), length);
-            }
+            addSideBySide(batch, index);
             return;
         }
         int headBytes = batch.headLength(index);
-        for (int k = 0; k < segments; k++) {
-            int bodyBytes = batch.bodyLength(index, k);
-            addDatagram(batch, index, headBytes + bodyBytes);
-            addPiece(index, memory + batch.head(index, k), headBytes);
-            addPiece(index, memory + batch.body(index, k), bodyBytes);
+        int k = 0;
+        while (k < segments) {
+            int end = k + addDatagrams(batch, index, k, headBytes + batch.bodyLength(index, k));
+            for (; k < end; k++) {
+                addPiece(index, memory + batch.head(index, k), headBytes);
+                addPiece(index, memory + batch.body(index, k), batch.bodyLength(index, k));
+            }
         }
+    }
+
+    private void addSideBySide(PacketBatch batch, int index) {
+        int k = 0;
+        while (k < batch.segments(index)) {
+            int length = batch.datagramLength(index, k);
+            int added = addDatagrams(batch, index, k, length);
+            extendPiece(index, batch.memory().address() + batch.datagram(index, k), added * length);
+            k += added;
+        }
+    }
+
+    /**
+     * Makes room for segment {@code k}, and for as many behind it as fit the same message: all but the last are of one length, and need no look each.
+     *
+     * @return how many there is room for
+     */
+    private int addDatagrams(PacketBatch batch, int index, int k, int length) {
+        addDatagram(batch, index, length);
+        if (!mayGrow) {
+            return 1;
+        }
+        int fitting = Math.min(MAX_SEGMENTS - datagrams[count - 1], (MAX_BYTES - bytes) / length);
+        fitting = Math.min(fitting, messages.pieces.left() / PIECES_PER_DATAGRAM - 1);
+        int more = Math.max(0, Math.min(fitting, batch.segments(index) - k - 2));
+        datagrams[count - 1] += more;
+        bytes += more * length;
+        return 1 + more;
     }
 
     private void addPiece(int index, long address, int length) {

@@ -37,6 +37,10 @@ final class Link {
     private static final int RT_SCOPE_LINK = 253;
     private static final int RTN_UNICAST = 1;
     private static final int RTN_LOCAL = 2;
+    private static final int TCA_KIND = 1;
+
+    // linux/pkt_sched.h
+    private static final int TC_H_ROOT = -1;
 
     /** Looks for {@link #awaitLocal}, a millisecond apart: it takes some ten microseconds, or a busy machine's time slice. */
     private static final int MAX_LOOKS = 1000;
@@ -85,6 +89,19 @@ final class Link {
     void setGsoLimits(int segments, int bytes) throws LinuxException {
         change().attribute(IFLA_GSO_MAX_SEGS, segments).attribute(IFLA_GSO_MAX_SIZE, bytes);
         socket.exchange("set gso_max_segs " + segments + ", gso_max_size " + bytes, "of " + name);
+    }
+
+    /** Takes the queueing discipline away, as a veth has none. A TUN device has a queue of its own and drops there, so packets would only pass through this one. */
+    void queueNothing() {
+        socket.request()
+                .begin(NetlinkRequest.RTM_NEWQDISC, NLM_F_CREATE)
+                .trafficControl(index, TC_H_ROOT)
+                .attribute(TCA_KIND, "noqueue");
+        try {
+            socket.exchange("set qdisc noqueue", "of " + name);
+        } catch (LinuxException e) {
+            // a kernel without traffic control: the device works as it is
+        }
     }
 
     void setUp() throws LinuxException {

@@ -36,9 +36,6 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
 
     private static final int MAX_WORKERS = 256;
 
-    /** What one call is planned to bring: about a batch. */
-    private static final int PLANNED_BYTES = 64 << 10;
-
     private final CallState state = new CallState();
     private final InetSocketAddress localAddress;
     private final int family;
@@ -217,7 +214,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         while (!batch.isFull()) {
             int message =
                     batch.slotsUsed() % MessageArray.CAPACITY; // so that each receives into the same slot each time
-            int asked = Math.min(Math.min(batch.receivesLeft(), planned()), MessageArray.CAPACITY - message);
+            int asked = Math.min(Math.min(batch.receivesLeft(), planned(batch)), MessageArray.CAPACITY - message);
             if (receiveUpTo(message, asked, batch) < asked) {
                 break;
             }
@@ -225,9 +222,9 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         return batch.count() - before;
     }
 
-    /** Messages to ask for: few if the kernel has joined many datagrams to each, for a batch is full with one of 64 KiB. */
-    private int planned() {
-        return Math.clamp(PLANNED_BYTES / lastLargest, 1, MessageArray.CAPACITY);
+    /** Messages to ask for: few if the kernel has joined many datagrams to each. */
+    private int planned(PacketBatch batch) {
+        return Math.clamp(PacketBatch.segmentsOf(batch.bytesLeft(), lastLargest), 1, MessageArray.CAPACITY);
     }
 
     private int receiveUpTo(int first, int asked, PacketBatch batch) throws LinuxException {
@@ -263,8 +260,10 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         }
         int end = batch.count();
         int ecn = incoming.receivedEcn(message);
+        long high = incoming.peerHigh(message);
+        long low = incoming.peerLow(message);
         for (int i = first; i < end; i++) {
-            batch.setPeer(i, incoming.peerHigh(message), incoming.peerLow(message));
+            batch.setPeer(i, high, low);
             batch.setEcn(i, ecn);
         }
         if (incoming.isTruncated(message)) {

@@ -25,6 +25,7 @@ final class NetlinkRequest {
     static final short RTM_GETROUTE = 26;
     static final short RTM_NEWRULE = 32;
     static final short RTM_DELRULE = 33;
+    static final short RTM_NEWQDISC = 36;
 
     // Flags
     static final short NLM_F_REQUEST = 0x1;
@@ -60,6 +61,12 @@ final class NetlinkRequest {
      */
     NetlinkRequest link(int index, int flags, int change) {
         buffer.putInt(0).putInt(index).putInt(flags).putInt(change);
+        return this;
+    }
+
+    /** A {@code struct tcmsg}: family and padding, interface, handle (any), parent, info. */
+    NetlinkRequest trafficControl(int index, int parent) {
+        buffer.putInt(0).putInt(index).putInt(0).putInt(parent).putInt(0);
         return this;
     }
 

@@ -206,6 +206,7 @@ public final class TunBuilder {
             link.generateNoAddresses();
             link.setMtu(mtu);
             link.setTxQueueLength(txQueueLength);
+            link.queueNothing();
             if (device.offloads() != TunDevice.Offloads.NONE) {
                 link.setGsoLimits(PacketBatch.MAX_SEGMENTS, largestSuperPacket());
             }

@@ -3,17 +3,15 @@ package io.dunlin.vxlan.io.linux;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.dunlin.vxlan.io.KernelRelease;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.io.TrafficCount;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
-import io.dunlin.vxlan.wire.UdpHeader;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -93,12 +91,7 @@ public final class TunDevice implements PacketDevice {
     private final boolean headers;
 
     private final Offloads offloads;
-    private final Arena arena = Arena.ofShared(); // built by one thread, used by the worker
-    /** What a write gathers. */
-    private final IovecArray pieces = new IovecArray(PacketBatch.MAX_SEGMENTS + 2);
-
-    /** The header of a packet that is gathered from pieces with none before them. */
-    private final MemorySegment plainHeader = arena.allocate(VirtioNetHeader.LENGTH);
+    private final TunWriter writer;
 
     private final TrafficCount traffic = new TrafficCount();
 
@@ -113,13 +106,15 @@ public final class TunDevice implements PacketDevice {
             String name,
             NetworkNamespace namespace,
             boolean headers,
-            Offloads offloads) {
+            Offloads offloads,
+            boolean takesBig) {
         this.descriptor = descriptor;
         this.createdAs = createdAs;
         this.name = name;
         this.namespace = namespace;
         this.headers = headers;
         this.offloads = offloads;
+        this.writer = new TunWriter(headers, takesBig);
     }
 
     /**
@@ -170,7 +165,8 @@ public final class TunDevice implements PacketDevice {
             request.set(JAVA_SHORT, IFREQ_FLAGS, (short) (kind | (headers ? IFF_VNET_HDR : 0)));
             LinuxException.check(FileCalls.ioctl(state, descriptor, TUNSETIFF, request), "TUNSETIFF", createAs);
             Offloads got = headers ? turnOn(state, descriptor, wanted) : Offloads.NONE;
-            return new TunDevice(descriptor, request.getString(0), name, namespace, headers, got);
+            boolean takesBig = got != Offloads.NONE && KernelRelease.here().isAtLeast(6, 3);
+            return new TunDevice(descriptor, request.getString(0), name, namespace, headers, got, takesBig);
         } catch (Throwable t) {
             FileCalls.close(descriptor);
             throw t;
@@ -182,14 +178,26 @@ public final class TunDevice implements PacketDevice {
      * through this class as those of the kernel do.
      */
     public static List<TunDevice> cable() throws LinuxException {
+        return cable(false);
+    }
+
+    /**
+     * The same, also for a warm-up.
+     *
+     * @param takesBig whether super-packets that were joined are written as packets beyond 64 KiB, as to Linux 6.3. A batch receives their beginning alone
+     */
+    public static List<TunDevice> cable(boolean takesBig) throws LinuxException {
         var sockets = new int[2];
         int type = SocketCalls.SOCK_DGRAM | SocketCalls.SOCK_NONBLOCK | SocketCalls.SOCK_CLOEXEC;
         LinuxException.check(
                 SocketCalls.socketpair(new CallState(), SocketCalls.AF_UNIX, type, sockets), "socketpair", "cable");
+        for (int socket : sockets) {
+            UdpDescriptors.enlarge(new CallState(), socket, SocketCalls.SO_SNDBUFFORCE, SocketCalls.SO_SNDBUF);
+        }
         NetworkNamespace here = NetworkNamespace.current();
         return List.of(
-                new TunDevice(sockets[0], "cable0", "cable0", here, true, Offloads.TCP_AND_UDP),
-                new TunDevice(sockets[1], "cable1", "cable1", here, true, Offloads.TCP_AND_UDP));
+                new TunDevice(sockets[0], "cable0", "cable0", here, true, Offloads.TCP_AND_UDP, takesBig),
+                new TunDevice(sockets[1], "cable1", "cable1", here, true, Offloads.TCP_AND_UDP, takesBig));
     }
 
     private static boolean hasVnetHeaders(CallState state, int descriptor) {
@@ -346,103 +354,13 @@ public final class TunDevice implements PacketDevice {
 
     @Override
     public void send(PacketBatch batch, int from, int to) {
-        for (int i = from; i < to; i++) {
-            if (!batch.isDropped(i) && !batch.isPart(i)) {
-                if (batch.isCut(i)) {
-                    sendSegments(batch, i);
-                } else {
-                    send(batch, i);
-                }
-            }
-        }
+        writer.send(descriptor, batch, from, to);
         traffic.received(batch, from, to);
     }
 
     @Override
     public Traffic traffic() {
         return traffic.snapshot();
-    }
-
-    private void send(PacketBatch batch, int i) {
-        if (headers) {
-            writeHeader(batch, i, batch.prepend(i, VirtioNetHeader.LENGTH));
-        }
-        int result;
-        if (batch.next(i) == PacketBatch.NO_PACKET) {
-            do {
-                result = FileCalls.write(state, descriptor, batch.address(i), batch.length(i));
-            } while (result == -Errno.EINTR);
-        } else {
-            pieces.clear();
-            for (int part = i; part != PacketBatch.NO_PACKET; part = batch.next(part)) {
-                pieces.add(batch.address(part), batch.length(part));
-            }
-            result = writePieces();
-        }
-        if (headers) {
-            batch.strip(i, VirtioNetHeader.LENGTH);
-        }
-        if (result < 0) {
-            batch.drop(i, dropReason(-result));
-        }
-    }
-
-    private static void writeHeader(PacketBatch batch, int i, int at) {
-        Memory memory = batch.memory();
-        VirtioNetHeader.writePlain(memory, at);
-        int packet = at + VirtioNetHeader.LENGTH;
-        if (batch.isChecksumPartial(i)) {
-            int from = batch.checksumFrom(i);
-            VirtioNetHeader.writeChecksum(memory, at, from - packet, batch.checksumAt(i) - from);
-        }
-        if (batch.isSuperPacket(i)) {
-            int transport = batch.transport(i);
-            if (batch.protocol(i) == IpProtocol.UDP) {
-                int length = transport - packet + UdpHeader.LENGTH;
-                VirtioNetHeader.writeGso(memory, at, VirtioNetHeader.GSO_UDP, length, batch.segmentSize(i));
-            } else {
-                boolean ipv4 = IpHeader.version(memory, packet) == 4;
-                boolean reduced = (TcpHeader.flags(memory, transport) & TcpHeader.FLAG_CWR) != 0;
-                int type = (ipv4 ? VirtioNetHeader.GSO_TCPV4 : VirtioNetHeader.GSO_TCPV6)
-                        | (reduced ? VirtioNetHeader.GSO_ECN : 0);
-                int length = transport - packet + TcpHeader.headerLength(memory, transport);
-                VirtioNetHeader.writeGso(memory, at, type, length, batch.segmentSize(i));
-            }
-        }
-    }
-
-    /** A super-packet that was cut because the device takes none. */
-    private void sendSegments(PacketBatch batch, int i) {
-        long memory = batch.memory().address();
-        for (int k = 0; k < batch.segments(i); k++) {
-            pieces.clear();
-            if (headers) {
-                pieces.add(plainHeader.address(), VirtioNetHeader.LENGTH);
-            }
-            pieces.add(memory + batch.head(i, k), batch.headLength(i));
-            pieces.add(memory + batch.body(i, k), batch.bodyLength(i, k));
-            int result = writePieces();
-            if (result < 0) {
-                batch.drop(i, dropReason(-result));
-                return;
-            }
-        }
-    }
-
-    private int writePieces() {
-        int result;
-        do {
-            result = FileCalls.writev(state, descriptor, pieces.address(0), pieces.count());
-        } while (result == -Errno.EINTR);
-        return result;
-    }
-
-    private static DropReason dropReason(int errno) {
-        return switch (errno) {
-            case Errno.EAGAIN, Errno.ENOBUFS, Errno.ENOMEM -> DropReason.DEVICE_FULL;
-            case Errno.EIO, Errno.EBADFD, Errno.EBADF, Errno.ENODEV, Errno.ENETDOWN -> DropReason.DEVICE_DOWN;
-            default -> DropReason.DEVICE_REFUSED;
-        };
     }
 
     @Override
@@ -456,7 +374,6 @@ public final class TunDevice implements PacketDevice {
         if (descriptor != NO_DESCRIPTOR) {
             FileCalls.close(descriptor);
             descriptor = NO_DESCRIPTOR;
-            arena.close();
         }
     }
 

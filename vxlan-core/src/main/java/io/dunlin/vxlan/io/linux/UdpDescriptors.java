@@ -167,7 +167,7 @@ final class UdpDescriptors {
     }
 
     /** A smaller buffer than asked for loses packets earlier, which is counted; it is no reason not to start. */
-    private static void enlarge(CallState state, int socket, int force, int plain) {
+    static void enlarge(CallState state, int socket, int force, int plain) {
         if (setsockopt(state, socket, SOL_SOCKET, force, BUFFER) < 0) {
             setsockopt(state, socket, SOL_SOCKET, plain, BUFFER);
         }
