@@ -105,8 +105,9 @@ final class RunningNode implements AutoCloseable {
 
     /** As {@link OverlayNode#warmUp}. */
     boolean warmUp() throws IOException {
-        boolean isDone = node.warmUp();
-        return isDone && (!Boolean.getBoolean(REHEARSAL) || node.warmUpPorts());
+        // A rehearsal leaves no profiles of the data path: with them the JVM takes longer to compile it
+        // (docs/adr/0013).
+        return Boolean.getBoolean(REHEARSAL) ? node.warmUpPorts() : node.warmUp();
     }
 
     private void putUp(NodePlan plan, Belonging belonging, ControlDesk desk, boolean mayReveal) {
