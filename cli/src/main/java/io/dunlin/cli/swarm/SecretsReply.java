@@ -11,7 +11,7 @@ public record SecretsReply(List<Secret> secrets) {
         secrets = List.copyOf(secrets);
     }
 
-    /** @param created a time by RFC 3339 */
+    /** A secret, with the time of its making by RFC 3339. */
     public record Secret(String id, String name, String created) {}
 
     static SecretsReply of(List<SwarmSecret> secrets) {

@@ -78,15 +78,19 @@ final class PrintedLines {
         return lines;
     }
 
-    /** Has the line that begins a swarm before those that ask one: releases are read in the order of their names, not of their age. */
+    /** Has the line that begins a swarm before those that ask one, and secrets before it is left: releases are read in the order of their names, not of their age. */
     private static List<String> inOrder(Collection<String> listed) {
         return listed.stream()
-                .sorted(Comparator.comparing(line -> !line.contains(BEGINNING)))
+                .sorted(Comparator.comparing((String line) -> !line.contains(BEGINNING))
+                        .thenComparing(line -> !line.contains(PROGRAM + "secret ")))
                 .toList();
     }
 
     private static boolean isAboutSwarms(String name) {
-        return name.startsWith("swarm ") || name.startsWith("node ") || name.equals("network inspect");
+        return name.startsWith("swarm ")
+                || name.startsWith("node ")
+                || name.startsWith("secret ")
+                || name.equals("network inspect");
     }
 
     private static Program.Outcome run(Path socket, String command) {
