@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * was started is ended in reverse order, at the end or where a later part fails.
  */
 final class RunningNode implements AutoCloseable {
-    /** The script overlay-node sets this property for the one start whose compiled code it keeps for all others: whatever they may need is worth its time then. */
+    /** The script overlay-node sets this property for the one start whose classes and profiles it keeps for all others. */
     private static final String REHEARSAL = "dunlin.rehearsal";
 
     private final Deque<Part> parts = new ArrayDeque<>();

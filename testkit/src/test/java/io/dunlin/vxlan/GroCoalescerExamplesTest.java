@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Ipv6Packet;
 import io.dunlin.testkit.Transport;
+import io.dunlin.vxlan.io.KernelRelease;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,7 +142,7 @@ class GroCoalescerExamplesTest {
         "unknown, 64"
     })
     void joinsAsManyDatagramsAsTheKernelTakes(String release, int most) {
-        assertThat(GroCoalescer.mostDatagrams(release)).isEqualTo(most);
+        assertThat(new KernelRelease(release).mostDatagrams()).isEqualTo(most);
     }
 
     @Test

@@ -67,7 +67,7 @@ public final class GroCoalescer {
      * @param capacity of the batches it will see
      */
     public GroCoalescer(int capacity) {
-        this(capacity, mostDatagrams(KernelRelease.here().text()));
+        this(capacity, KernelRelease.here().mostDatagrams());
     }
 
     /** @param mostDatagrams that are joined to one */
@@ -75,15 +75,6 @@ public final class GroCoalescer {
         this.mostDatagrams = mostDatagrams;
         joined = new int[capacity];
         begin();
-    }
-
-    /**
-     * Datagrams that a TUN device takes as one: UDP_MAX_SEGMENTS in Linux's include/linux/udp.h. It was 64 before 6.9, where more are refused, and lost.
-     *
-     * @param release of the kernel
-     */
-    static int mostDatagrams(String release) {
-        return new KernelRelease(release).isAtLeast(6, 9) ? PacketBatch.MAX_SEGMENTS : 64;
     }
 
     /** Forgets the last batch. */

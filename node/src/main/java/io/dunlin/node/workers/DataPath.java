@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class DataPath implements AutoCloseable {
     /** Receives that make a batch. More amortizes system calls better, fewer keep a round trip short. */
     private static final int SLOTS = 64;
+
+    /** Reads of a device that make a batch where the kernel cuts messages: as many as one message takes. That is 8 % more small packets than with half as many. */
+    private static final int SLOTS_OF_A_MESSAGE = PacketBatch.MAX_SEGMENTS;
     /** Packets of a batch, where the kernel has joined them, and segments it is cut into: those of 16 calls with UDP_SEGMENT. */
     private static final int BATCH = 16 * PacketBatch.MAX_SEGMENTS;
     /** Bytes of a slot: any IP packet. Untouched slots cost address space only. */
@@ -55,7 +58,7 @@ public final class DataPath implements AutoCloseable {
     private final AtomicReference<ForwardingTable> table;
     private final LongSupplier nanoClock;
     private final Worker worker;
-    private final PacketBatch outboundBatch = new PacketBatch(SLOTS, ROOM, BATCH, ENOUGH_BYTES);
+    private final PacketBatch outboundBatch;
     private final PacketBatch inboundBatch = new PacketBatch(SLOTS, ROOM, BATCH, ENOUGH_BYTES);
     private final EspContexts esp = new EspContexts();
     private final OutboundPath outbound;
@@ -89,7 +92,9 @@ public final class DataPath implements AutoCloseable {
         this.underlay = underlay;
         this.table = table;
         this.nanoClock = nanoClock;
-        if (underlay instanceof LinuxUdpSocket) {
+        boolean isLinux = underlay instanceof LinuxUdpSocket;
+        this.outboundBatch = new PacketBatch(isLinux ? SLOTS_OF_A_MESSAGE : SLOTS, ROOM, BATCH, ENOUGH_BYTES);
+        if (isLinux) {
             UnusedPages.release(outboundBatch.memory());
             UnusedPages.release(inboundBatch.memory());
         }

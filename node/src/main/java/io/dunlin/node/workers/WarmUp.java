@@ -62,6 +62,9 @@ public final class WarmUp implements AutoCloseable {
     /** One in so many rounds fills the batch. */
     private static final int BURST = 16;
 
+    /** One in so many fills it with a stream, which takes as long as ten other rounds. */
+    private static final int BULK = 32;
+
     private static final int SLOTS = 16;
     private static final int ROOM = 65_535;
     // Networks: in the clear, then encrypted; without services and with.
@@ -141,7 +144,7 @@ public final class WarmUp implements AutoCloseable {
                 WarmUpTraffic next = isServed ? servedTraffic : traffic;
                 if (round / 4 % BURST == 0) {
                     next.fillWithSmall(outboundBatch);
-                } else if (round / 4 % BURST == 1) {
+                } else if (round / 4 % BULK == 1) {
                     next.fillWithBulk(outboundBatch);
                 } else {
                     next.fill(outboundBatch, 1 + round / 4 % MOST_PACKETS);

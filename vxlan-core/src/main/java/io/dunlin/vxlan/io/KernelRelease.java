@@ -24,4 +24,9 @@ public record KernelRelease(String text) {
         int own = Integer.parseInt(numbers.group(1));
         return own > major || own == major && Integer.parseInt(numbers.group(2)) >= minor;
     }
+
+    /** Datagrams that a socket or a TUN device takes as one: UDP_MAX_SEGMENTS in Linux's include/linux/udp.h. More are refused. */
+    public int mostDatagrams() {
+        return isAtLeast(6, 9) ? 128 : 64;
+    }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.vxlan.io.linux;
 
+import io.dunlin.vxlan.io.KernelRelease;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 
@@ -11,8 +12,6 @@ import io.dunlin.vxlan.packet.PacketBatch;
  * <p>Belongs to one thread at a time; between {@link #begin} and {@link #flush} to one socket.
  */
 final class DatagramSender {
-    /** Datagrams in one message: what all kernels with UDP_SEGMENT take; since 6.9 it is 128. */
-    private static final int MAX_SEGMENTS = 64;
     /** Bytes in one message: what fits one IPv4 packet. */
     private static final int MAX_BYTES = 65_507;
 
@@ -31,6 +30,7 @@ final class DatagramSender {
     private final Call call;
     private final MessageArray messages;
     private final boolean segmenting;
+    private final int mostDatagrams;
     private final UncutPeers uncut = new UncutPeers();
 
     private int socket;
@@ -54,10 +54,11 @@ final class DatagramSender {
      * @param segmenting whether to use UDP_SEGMENT
      */
     DatagramSender(int family, int port, boolean segmenting) {
-        this(family, port, segmenting, SocketCalls::sendmmsg);
+        this(family, port, segmenting, KernelRelease.here(), SocketCalls::sendmmsg);
     }
 
-    DatagramSender(int family, int port, boolean segmenting, Call call) {
+    DatagramSender(int family, int port, boolean segmenting, KernelRelease kernel, Call call) {
+        this.mostDatagrams = kernel.mostDatagrams();
         this.call = call;
         this.messages = new MessageArray(family, port, PIECES);
         this.segmenting = segmenting;
@@ -89,7 +90,7 @@ final class DatagramSender {
         long memory = batch.memory().address();
         int segments = batch.segments(index);
         if (mayGrow
-                && (datagrams[count - 1] + segments > MAX_SEGMENTS || bytes + batch.totalLength(index) > MAX_BYTES)) {
+                && (datagrams[count - 1] + segments > mostDatagrams || bytes + batch.totalLength(index) > MAX_BYTES)) {
             mayGrow = false; // what leaves in two messages arrives in two, and would become two super-packets there
         }
         if (batch.isSideBySide(index)) {
@@ -127,7 +128,7 @@ final class DatagramSender {
         if (!mayGrow) {
             return 1;
         }
-        int fitting = Math.min(MAX_SEGMENTS - datagrams[count - 1], (MAX_BYTES - bytes) / length);
+        int fitting = Math.min(mostDatagrams - datagrams[count - 1], (MAX_BYTES - bytes) / length);
         fitting = Math.min(fitting, messages.pieces.left() / PIECES_PER_DATAGRAM - 1);
         int more = Math.max(0, Math.min(fitting, batch.segments(index) - k - 2));
         datagrams[count - 1] += more;
@@ -176,7 +177,7 @@ final class DatagramSender {
         int peerOf = packetOf[firstPiece[count - 1]];
         return length <= size
                 && length > 0 // the kernel cuts no datagram of no bytes off a message
-                && datagrams[count - 1] < MAX_SEGMENTS
+                && datagrams[count - 1] < mostDatagrams
                 && bytes + length <= MAX_BYTES
                 && messages.pieces.left() >= PIECES_PER_DATAGRAM
                 && batch.peerLow(index) == batch.peerLow(peerOf)

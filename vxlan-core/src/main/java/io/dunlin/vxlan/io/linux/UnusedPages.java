@@ -17,9 +17,12 @@ public final class UnusedPages {
     public static void release(Memory memory) {
         long from = memory.address() + PAGE - 1 & -PAGE;
         long to = memory.address() + memory.size() & -PAGE;
-        if (memory.segment().isNative() && to > from) {
-            MADVISE.callUnchecked(from, to - from, MADV_DONTNEED, 0, 0);
+        try {
+            if (memory.segment().isNative() && to > from) {
+                MADVISE.callUnchecked(from, to - from, MADV_DONTNEED, 0, 0);
+            }
+        } finally {
+            Reference.reachabilityFence(memory);
         }
-        Reference.reachabilityFence(memory);
     }
 }

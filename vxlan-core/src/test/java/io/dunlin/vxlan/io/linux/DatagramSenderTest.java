@@ -2,6 +2,7 @@ package io.dunlin.vxlan.io.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.vxlan.io.KernelRelease;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.lang.foreign.MemorySegment;
@@ -18,7 +19,8 @@ class DatagramSenderTest {
     private static final IpAddress PLAIN = IpAddress.parse("192.0.2.2");
 
     private final PacketBatch batch = new PacketBatch(64, 2000);
-    private final DatagramSender sender = new DatagramSender(SocketCalls.AF_INET, 4789, true, this::kernel);
+    private final DatagramSender sender =
+            new DatagramSender(SocketCalls.AF_INET, 4789, true, new KernelRelease("6.1"), this::kernel);
     /** For each message that was taken, its last byte of the address and its datagrams. */
     private final List<String> taken = new ArrayList<>();
 
