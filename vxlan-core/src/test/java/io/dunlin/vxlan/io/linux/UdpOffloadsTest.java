@@ -1,5 +1,6 @@
 package io.dunlin.vxlan.io.linux;
 
+import io.dunlin.vxlan.io.KernelRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.vxlan.packet.DropReason;
@@ -24,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * join finds it in one slot, so that slots count messages; one that may not is given its datagrams, cut by the kernel.
  */
 class UdpOffloadsTest extends OffloadSockets {
+private static final int MOST = KernelRelease.here().mostDatagrams();
+
     // ---- what becomes a message
 
     @Test
@@ -43,13 +46,12 @@ class UdpOffloadsTest extends OffloadSockets {
     }
 
     @Test
-    void aMessageHasSixtyFourDatagramsAtMost() throws IOException {
-        var sizes = new int[64];
+    void aMessageHasAsManyDatagramsAsTheKernelTakes() throws IOException {
+        var sizes = new int[MOST];
         Arrays.fill(sizes, 100);
         assertThat(messagesOf(sizes)).isOne();
-        sizes = new int[130];
-        Arrays.fill(sizes, 100);
-        assertThat(messagesOf(sizes)).isEqualTo(3);
+        sizes = new int[MOST + 1];
+        Arrays.fill(sizes, 100); assertThat(messagesOf(sizes)).isEqualTo(2);
     }
 
     @Test
@@ -202,7 +204,7 @@ class UdpOffloadsTest extends OffloadSockets {
         append(TWO, 0, 1450);
         sender.send(sent, 0, 3);
         assertThat(arrived(joining, 128 + 48 + 1)).containsExactlyElementsOf(expected);
-        assertThat(messages).as("64, 64; 45, 3 with the one behind them").isEqualTo(4);
+        assertThat(messages).as("the 128; then 45, and 3 with the one behind them").isEqualTo(128 / MOST + 2);
     }
 
     /** Two pieces each: 1,024 segments are all that a call's iovecs can hold, and the next one flushes. */
@@ -217,7 +219,7 @@ class UdpOffloadsTest extends OffloadSockets {
         }
         sender.send(sent, 0, sent.count());
         assertThat(arrived(joining, segments)).containsExactlyElementsOf(expected);
-        assertThat(messages).isEqualTo((segments + 63) / 64);
+        assertThat(messages).isEqualTo(Math.ceilDiv(segments, MOST));
     }
 
     @Test
