@@ -222,8 +222,8 @@ class DockerNamespaceTest {
         one().startNode();
         await(
                 () -> one().exec("twofold", "ip address; " + route),
-                () -> one().exec("twofold", route).contains("dev eth1"));
-        assertThat(one().exec("twofold", "ip address show eth0")).contains("inet ");
+                () -> one().exec("twofold", "ip address show eth0").contains("inet ") // it comes back after eth1
+&& one().exec("twofold", route).contains("dev eth1"));
     }
 
     @Test
