@@ -223,7 +223,7 @@ class DockerNamespaceTest {
         await(
                 () -> one().exec("twofold", "ip address; " + route),
                 () -> one().exec("twofold", "ip address show eth0").contains("inet ") // it comes back after eth1
-&& one().exec("twofold", route).contains("dev eth1"));
+                        && one().exec("twofold", route).contains("dev eth1"));
     }
 
     @Test

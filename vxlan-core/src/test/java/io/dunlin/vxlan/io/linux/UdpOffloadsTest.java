@@ -1,8 +1,8 @@
 package io.dunlin.vxlan.io.linux;
 
-import io.dunlin.vxlan.io.KernelRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.vxlan.io.KernelRelease;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * join finds it in one slot, so that slots count messages; one that may not is given its datagrams, cut by the kernel.
  */
 class UdpOffloadsTest extends OffloadSockets {
-private static final int MOST = KernelRelease.here().mostDatagrams();
+    private static final int MOST = KernelRelease.here().mostDatagrams();
 
     // ---- what becomes a message
 
@@ -51,7 +51,8 @@ private static final int MOST = KernelRelease.here().mostDatagrams();
         Arrays.fill(sizes, 100);
         assertThat(messagesOf(sizes)).isOne();
         sizes = new int[MOST + 1];
-        Arrays.fill(sizes, 100); assertThat(messagesOf(sizes)).isEqualTo(2);
+        Arrays.fill(sizes, 100);
+        assertThat(messagesOf(sizes)).isEqualTo(2);
     }
 
     @Test
@@ -204,7 +205,9 @@ private static final int MOST = KernelRelease.here().mostDatagrams();
         append(TWO, 0, 1450);
         sender.send(sent, 0, 3);
         assertThat(arrived(joining, 128 + 48 + 1)).containsExactlyElementsOf(expected);
-        assertThat(messages).as("the 128; then 45, and 3 with the one behind them").isEqualTo(128 / MOST + 2);
+        assertThat(messages)
+                .as("the 128; then 45, and 3 with the one behind them")
+                .isEqualTo(128 / MOST + 2);
     }
 
     /** Two pieces each: 1,024 segments are all that a call's iovecs can hold, and the next one flushes. */
