@@ -152,8 +152,8 @@ final class HostProcess implements SwarmHost.Node, AutoCloseable {
         SpareTime.ofThisMachine().await();
         try {
             if (started.running().warmUp()) {
-                System.gc(); // frees the warm-up's batches: the data path makes no garbage that would bring a
-                // collection about
+                // Frees the warm-up's batches. The data path makes no garbage that would cause a collection.
+                System.gc();
                 steps.accept("node " + name + " is warm");
             }
         } catch (IOException e) { // the node carries packets all the same

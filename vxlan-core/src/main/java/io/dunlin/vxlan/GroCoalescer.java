@@ -126,7 +126,7 @@ public final class GroCoalescer {
     }
 
     /**
-     * Joins the datagrams that follow a packet as its {@link SegmentTrain}. They begin with their VXLAN headers, and need no other stage.
+     * Joins the datagrams that follow a packet and were cut from the same super-packet. They begin with their VXLAN headers, and need no other stage.
      *
      * @param index the packet that {@link #addRepeating} has just had
      * @return the index behind the last one that was joined

@@ -18,7 +18,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.LongSupplier;
 
 /**
- * The platform thread of the data path: a duty cycle that waits for devices and sockets, and takes one batch of each that is ready
+ * The platform thread of the data path: a duty cycle that waits for devices and sockets, and takes a batch or two of each that is ready
  * through its path. It blocks when there is nothing to do, except in a {@link Dialogue}. What other threads want of it comes as tasks, which run between two batches:
  * when {@link #call} returns, no batch that began before is under way any more.
  */
@@ -174,7 +174,6 @@ final class Worker implements AutoCloseable {
      */
     private void runReady() {
         try {
-
             int ready = dialogue.isOn() ? look() : poller.poll(timeout());
             long now = nanoClock.getAsLong();
             if (ready == 0) {
