@@ -10,28 +10,28 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.lang.ref.Reference;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Intel's multi-buffer library, the fastest there is on x86-64. Its functions are reached through a structure whose layout belongs to one
- * version: any other version is refused.
+ * Intel's multi-buffer library, the fastest there is on x86-64. Its functions are reached through a structure whose layout may change with each
+ * version: one that is not {@linkplain IpsecMbVersion#isKnown known} is refused.
  */
 final class IpsecMb implements AeadEngine {
-    private static final String FILE = "libIPSec_MB.so.1";
-    private static final int VERSION = 0x1_03_00;
+    /** The newer one first. */
+    private static final List<String> FILES = List.of("libIPSec_MB.so.2", "libIPSec_MB.so.1");
 
     private IpsecMb() {}
 
     /** The engine, or why there is none. */
     static AeadEngines.Probe probe() {
-        NativeLibrary library = NativeLibrary.load(FILE);
+        NativeLibrary library = load();
         if (library == null) {
-            return missing("no " + FILE + " here (Debian: libipsec-mb1)");
+            return missing("no " + String.join(" or ", FILES) + " here (Debian: libipsec-mb2 or libipsec-mb1)");
         }
-        int version = version(library);
-        if (version != VERSION) {
-            return missing("version 0x%x; 0x%x is the one whose layout is known".formatted(version, VERSION));
+        if (!version(library).isKnown()) {
+            return missing("version " + version(library) + "; the layouts of 1.3.0 and 2.0 are known");
         }
         String fault = Functions.FAULT;
         return fault == null ? new AeadEngines.Probe.Found(new IpsecMb()) : missing(fault);
@@ -41,10 +41,25 @@ final class IpsecMb implements AeadEngine {
         return new AeadEngines.Probe.Missing("ipsec-mb", why);
     }
 
-    private static int version(NativeLibrary library) {
+    /** Returns the newest library of a known version, or else any that there is. */
+    private static @Nullable NativeLibrary load() {
+        NativeLibrary unknown = null;
+        for (String file : FILES) {
+            NativeLibrary library = NativeLibrary.load(file);
+            if (library != null) {
+                if (version(library).isKnown()) {
+                    return library;
+                }
+                unknown = library;
+            }
+        }
+        return unknown;
+    }
+
+    private static IpsecMbVersion version(NativeLibrary library) {
         try {
-            return (int) library.link("imb_get_version", FunctionDescriptor.of(JAVA_INT))
-                    .invokeExact();
+            return new IpsecMbVersion((int) library.link("imb_get_version", FunctionDescriptor.of(JAVA_INT))
+                    .invokeExact());
         } catch (Throwable t) {
             throw NativeLibrary.unexpected(t);
         }
@@ -52,7 +67,7 @@ final class IpsecMb implements AeadEngine {
 
     @Override
     public String name() {
-        return "ipsec-mb 1.3.0";
+        return "ipsec-mb " + Functions.VERSION;
     }
 
     @Override
@@ -64,7 +79,7 @@ final class IpsecMb implements AeadEngine {
         private final boolean isAes256;
         private boolean isClosed;
         private final Arena arena = Arena.ofShared();
-        private final MemorySegment keyData = arena.allocate(Functions.KEY_DATA_SIZE, Functions.ALIGNMENT);
+        private final MemorySegment keyData = arena.allocate(Functions.VERSION.keyDataSize(), Functions.ALIGNMENT);
         private final MemorySegment context = arena.allocate(Functions.CONTEXT_SIZE, Functions.ALIGNMENT);
         private final Memory tag = Memory.allocate(TAG_LENGTH);
 
@@ -128,7 +143,7 @@ final class IpsecMb implements AeadEngine {
 
     /** The library's functions for this processor. Used only once its version is known. */
     private static final class Functions {
-        // struct IMB_MGR and struct gcm_key_data of version 1.3.0 (intel-ipsec-mb.h)
+        // struct IMB_MGR and struct gcm_context_data, the same in all known versions (intel-ipsec-mb.h)
         private static final long GCM128_ENC = 256;
         private static final long GCM256_ENC = 272;
         private static final long GCM128_DEC = 280;
@@ -136,7 +151,7 @@ final class IpsecMb implements AeadEngine {
         private static final long GCM128_PRE = 448;
         private static final long GCM256_PRE = 464;
         private static final long MANAGER_SIZE = 472;
-        static final long KEY_DATA_SIZE = 1008;
+
         static final long CONTEXT_SIZE = 88;
         static final long ALIGNMENT = 64;
 
@@ -148,35 +163,42 @@ final class IpsecMb implements AeadEngine {
         /** {@code void (key, key data)} */
         private static final FunctionDescriptor PREPARE = FunctionDescriptor.ofVoid(JAVA_LONG, JAVA_LONG);
 
+        private static final NativeLibrary LIBRARY = Objects.requireNonNull(load());
+        static final IpsecMbVersion VERSION = version(LIBRARY);
+
         private static final MemorySegment MANAGER;
+        private static final boolean OVERLOOKS_VAES;
         /** What is wrong with the library here, or null. */
         static final @Nullable String FAULT;
 
         static {
-            NativeLibrary library = Objects.requireNonNull(NativeLibrary.load(FILE));
-            var create = library.link("alloc_mb_mgr", FunctionDescriptor.of(ADDRESS, JAVA_LONG));
-            var initialize = library.link("init_mb_mgr_auto", FunctionDescriptor.ofVoid(ADDRESS, ADDRESS));
-            var error = library.link("imb_get_errno", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+            var features = LIBRARY.link("imb_get_feature_flags", FunctionDescriptor.of(JAVA_LONG));
+            var create = LIBRARY.link("alloc_mb_mgr", FunctionDescriptor.of(ADDRESS, JAVA_LONG));
+            var initialize = LIBRARY.link("init_mb_mgr_auto", FunctionDescriptor.ofVoid(ADDRESS, ADDRESS));
+            var error = LIBRARY.link("imb_get_errno", FunctionDescriptor.of(JAVA_INT, ADDRESS));
             try {
                 var manager = (MemorySegment) create.invokeExact(0L);
                 initialize.invokeExact(manager, MemorySegment.NULL);
                 int errno = (int) error.invokeExact(manager);
                 MANAGER = NativeLibrary.memory(manager.address(), MANAGER_SIZE); // small, and never freed
+                OVERLOOKS_VAES = VERSION.overlooksVaes((long) features.invokeExact());
                 FAULT = errno == 0 ? null : "it does not work on this processor: error " + errno;
             } catch (Throwable t) {
                 throw NativeLibrary.unexpected(t);
             }
         }
 
-        private static final MethodHandle ENCRYPT_128 = at(GCM128_ENC, CRYPT);
-        private static final MethodHandle ENCRYPT_256 = at(GCM256_ENC, CRYPT);
-        private static final MethodHandle DECRYPT_128 = at(GCM128_DEC, CRYPT);
-        private static final MethodHandle DECRYPT_256 = at(GCM256_DEC, CRYPT);
-        private static final MethodHandle PREPARE_128 = at(GCM128_PRE, PREPARE);
-        private static final MethodHandle PREPARE_256 = at(GCM256_PRE, PREPARE);
+        private static final MethodHandle ENCRYPT_128 = link(GCM128_ENC, "aes_gcm_enc_128", CRYPT);
+        private static final MethodHandle ENCRYPT_256 = link(GCM256_ENC, "aes_gcm_enc_256", CRYPT);
+        private static final MethodHandle DECRYPT_128 = link(GCM128_DEC, "aes_gcm_dec_128", CRYPT);
+        private static final MethodHandle DECRYPT_256 = link(GCM256_DEC, "aes_gcm_dec_256", CRYPT);
+        private static final MethodHandle PREPARE_128 = link(GCM128_PRE, "aes_gcm_pre_128", PREPARE);
+        private static final MethodHandle PREPARE_256 = link(GCM256_PRE, "aes_gcm_pre_256", PREPARE);
 
-        private static MethodHandle at(long offset, FunctionDescriptor type) {
-            return NativeLibrary.linkShort(MANAGER.get(ADDRESS, offset), type);
+        private static MethodHandle link(long offset, String name, FunctionDescriptor type) {
+            return OVERLOOKS_VAES
+                    ? LIBRARY.linkShort(name + "_vaes_avx2", type)
+                    : NativeLibrary.linkShort(MANAGER.get(ADDRESS, offset), type);
         }
 
         static void prepare(boolean isAes256, long key, long keyData) {
