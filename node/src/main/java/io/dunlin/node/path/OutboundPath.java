@@ -47,7 +47,7 @@ public final class OutboundPath {
     /** Inner UDP ports of probes, by which the outer ones are chosen: ephemeral ones (RFC 7881), as many as sockets may have. */
     private static final int FIRST_PROBE_PORT = 49_152;
 
-    private static final int PROBE_PORTS = 64;
+    private static final int PROBE_PORTS = 128;
 
     private final PacketBatch batch;
     private final int worker;

@@ -8,8 +8,8 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -39,7 +39,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     private final CallState state = new CallState();
     private final InetSocketAddress localAddress;
     private final int family;
-    private final int[] sending;
+    private final SendingSockets sending;
     private final boolean joining;
     private final MessageArray incoming;
     private final DatagramSender sender;
@@ -48,11 +48,12 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     /** Bytes of the largest message of the last call, by which the next one is planned. */
     private int lastLargest = 1;
 
-    private final PortSpread spread;
+    /** A bit for each sending socket that the batch has a packet for. */
+    private final long[] due = new long[2 * MAX_SOURCE_PORTS / Long.SIZE];
 
     private LinuxUdpSocket(
             int receiving,
-            int[] sending,
+            SendingSockets sending,
             InetSocketAddress localAddress,
             int family,
             boolean joining,
@@ -64,7 +65,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         this.joining = joining;
         this.incoming = new MessageArray(family, 0, MessageArray.CAPACITY);
         this.sender = new DatagramSender(family, localAddress.getPort(), cutting);
-        this.spread = new PortSpread(sending.length);
+
+        sending.hold();
     }
 
     /** As {@link #open(IpAddress, int, int, boolean)} with {@value #DEFAULT_SOURCE_PORTS} source ports and all offloads. */
@@ -94,7 +96,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
      *
      * @param address the data-path address: one of this host's, not link-local
      * @param port UDP port to receive on and to send to, 1 to 65535; 0 lets the kernel pick one
-     * @param sourcePorts sending sockets of each: a power of two, 1 to 64. More spread better over many paths and cores; each costs a
+     * @param sourcePorts sending sockets: a power of two, 1 to 64; several workers share twice as many. More spread better over many paths and cores; each costs a
      *     descriptor, some 3 KiB of the kernel's memory, and a call per batch that has a packet for it
      * @param offloads whether to use the offloads the kernel has
      * @param workers how many to open, 1 to 256
@@ -115,47 +117,33 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
             throw new IllegalArgumentException(workers + " workers: allowed are 1 to " + MAX_WORKERS);
         }
         var sockets = new ArrayList<LinuxUdpSocket>(workers);
-        var ports = new SourcePorts();
+        var state = new CallState();
+        var receiving = new ArrayDeque<Integer>(); // opened first, so that no sending socket takes their port
         try {
-            sockets.add(openOne(address, port, sourcePorts, ports, offloads, false));
+            receiving.add(UdpDescriptors.openReceiving(state, address, port, false));
+            InetSocketAddress local = UdpDescriptors.localAddress(state, receiving.getFirst(), address);
             if (workers > 1) {
-                LinuxUdpSocket first = sockets.getFirst();
-                UdpDescriptors.share(first.state, first.receiving, first.toString());
-                while (sockets.size() < workers) {
-                    sockets.add(openOne(address, first.localAddress.getPort(), sourcePorts, ports, offloads, true));
+                UdpDescriptors.share(state, receiving.getFirst(), "UDP " + Sockaddr.text(local));
+            }
+            while (receiving.size() < workers) {
+                receiving.add(UdpDescriptors.openReceiving(state, address, local.getPort(), true));
+            }
+            var sending = SendingSockets.open(address, sourcePorts * Math.min(workers, 2), workers);
+            try {
+                boolean cutting = offloads && UdpDescriptors.canCut(state, sending.descriptor(0));
+                while (!receiving.isEmpty()) {
+                    boolean joining = offloads && UdpDescriptors.joinReceived(state, receiving.getFirst());
+                    sockets.add(new LinuxUdpSocket(
+                            receiving.getFirst(), sending, local, Sockaddr.family(address), joining, cutting));
+                    receiving.removeFirst(); // the socket owns it from here on
                 }
+            } finally {
+                sending.release();
             }
             return List.copyOf(sockets);
         } catch (Throwable t) {
+            receiving.forEach(FileCalls::close);
             sockets.forEach(LinuxUdpSocket::close);
-            throw t;
-        }
-    }
-
-    private static LinuxUdpSocket openOne(
-            IpAddress address, int port, int sourcePorts, SourcePorts ports, boolean offloads, boolean joining)
-            throws LinuxException {
-        var state = new CallState();
-        var descriptors = new int[1 + sourcePorts];
-        int opened = 0;
-        try {
-            descriptors[0] = UdpDescriptors.openReceiving(state, address, port, joining);
-            opened++; // not before it is open: a failure must not close descriptor 0
-            while (opened < descriptors.length) {
-                descriptors[opened] = UdpDescriptors.openSending(state, address, ports);
-                opened++;
-            }
-            return new LinuxUdpSocket(
-                    descriptors[0],
-                    Arrays.copyOfRange(descriptors, 1, descriptors.length),
-                    UdpDescriptors.localAddress(state, descriptors[0], address),
-                    Sockaddr.family(address),
-                    offloads && UdpDescriptors.joinReceived(state, descriptors[0]),
-                    offloads && UdpDescriptors.canCut(state, descriptors[1]));
-        } catch (Throwable t) {
-            for (int i = 0; i < opened; i++) {
-                FileCalls.close(descriptors[i]);
-            }
             throw t;
         }
     }
@@ -288,8 +276,9 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
 
     @Override
     public void send(PacketBatch batch, int from, int to) {
-        long used = 0; // a bit for each socket
-        long small = 0;
+        PortSpread spread = sending.spread();
+        int used = spread.used();
+        long small = 0; // two sockets may share a bit: this only tells a crowd
         boolean isForOwnPorts = false;
         for (int i = from; i < to; i++) {
             if (batch.isDropped(i)) {
@@ -300,24 +289,30 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
             } else if (batch.peerPort(i) != 0) {
                 isForOwnPorts = true;
             } else {
-                used |= 1L << spread.socketOf(batch.flow(i));
+                int socket = PortSpread.socketOf(batch.flow(i), used);
+                due[socket / Long.SIZE] |= 1L << socket;
                 small |= batch.isCut(i) ? 0 : 1L << spread.ownSocketOf(batch.flow(i));
             }
         }
         if (isForOwnPorts) {
             sendToOwnPorts(batch, from, to);
         }
-        for (long left = used; left != 0; left &= left - 1) {
-            int socket = Long.numberOfTrailingZeros(left);
-            sender.begin(sending[socket]);
-            for (int i = from; i < to; i++) {
-                if (!batch.isDropped(i) && batch.peerPort(i) == 0 && spread.socketOf(batch.flow(i)) == socket) {
-                    sender.add(batch, i);
-                }
+        for (int word = 0; word < due.length; word++) {
+            for (; due[word] != 0; due[word] &= due[word] - 1) {
+                sendFrom(word * Long.SIZE + Long.numberOfTrailingZeros(due[word]), used, batch, from, to);
             }
-            sender.flush(batch);
         }
         spread.note(Long.bitCount(small));
+    }
+
+    private void sendFrom(int socket, int used, PacketBatch batch, int from, int to) {
+        sender.begin(sending.descriptor(socket));
+        for (int i = from; i < to; i++) {
+            if (!batch.isDropped(i) && batch.peerPort(i) == 0 && PortSpread.socketOf(batch.flow(i), used) == socket) {
+                sender.add(batch, i);
+            }
+        }
+        sender.flush(batch);
     }
 
     private void sendToOwnPorts(PacketBatch batch, int from, int to) {
@@ -337,10 +332,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         }
         FileCalls.close(receiving);
         receiving = NO_DESCRIPTOR;
-        for (int i = 0; i < sending.length; i++) {
-            FileCalls.close(sending[i]);
-            sending[i] = NO_DESCRIPTOR;
-        }
+        sending.release();
     }
 
     @Override

@@ -5,7 +5,7 @@ package io.dunlin.vxlan.io.linux;
  * after batch brings small packets of many flows. Datagrams of one port can leave as one message, and each port takes a call of its own: with 64 ports such a
  * packet costs 2.5 µs, with four 0.5. Then flows share a few ports until that is over. A flow changes its port only when that begins or ends.
  *
- * <p>Belongs to the thread that sends.
+ * <p>All workers of a node share one: see {@link SendingSockets}.
  */
 final class PortSpread {
     /** Ports that small packets of one batch leave from, beyond which it is crowded. */
@@ -17,17 +17,29 @@ final class PortSpread {
     private static final int SHARED_PORTS = 4;
 
     private final int ports;
-    private int used;
-    private int crowded;
+    private final int few;
 
-    /** @param ports a power of two */
-    PortSpread(int ports) {
+    // written under the lock
+    private volatile int used;
+    private volatile int crowded;
+
+    /**
+     * @param ports a power of two
+     * @param workers of this node. Its peers likely have as many, and a port reaches one of them
+     */
+    PortSpread(int ports, int workers) {
         this.ports = ports;
+        this.few = Math.min(ports, Math.max(SHARED_PORTS, Integer.highestOneBit(2 * workers)));
         this.used = ports;
     }
 
-    /** Number of the socket that a flow's packets leave from. */
-    int socketOf(int flow) {
+    /** Sockets in use now. To be asked once for a batch. */
+    int used() {
+        return used;
+    }
+
+    /** Number of the socket that a flow's packets leave from, among so many that are {@link #used}. */
+    static int socketOf(int flow, int used) {
         return hash(flow) & used - 1;
     }
 
@@ -43,10 +55,17 @@ final class PortSpread {
 
     /** Says of how many {@linkplain #ownSocketOf own sockets} a batch had small packets. */
     void note(int sockets) {
-        if (sockets > CROWD) {
+        boolean isCrowded = sockets > CROWD;
+        if (crowded != (isCrowded ? PATIENCE : 0)) {
+            count(isCrowded);
+        }
+    }
+
+    private synchronized void count(boolean isCrowded) {
+        if (isCrowded) {
             crowded = Math.min(crowded + 1, PATIENCE);
             if (crowded == PATIENCE) {
-                used = Math.min(ports, SHARED_PORTS);
+                used = few;
             }
         } else if (crowded > 0 && --crowded == 0) {
             used = ports;

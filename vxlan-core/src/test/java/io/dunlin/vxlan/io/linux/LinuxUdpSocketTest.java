@@ -13,7 +13,9 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -339,5 +341,44 @@ class LinuxUdpSocketTest {
             assumeTrue(false, "no IPv6 here: " + e.getMessage());
             throw e;
         }
+    }
+
+    /** Otherwise two nodes may chase a flow from worker to worker: see {@link SendingSockets}. */
+    @Test
+    void aFlowHasOnePortWhicheverWorkerSendsIt() throws IOException {
+        List<LinuxUdpSocket> workers = LinuxUdpSocket.openSharing(ONE, 0, 64, true, 3);
+        try (var peer = new DatagramSocket(workers.getFirst().localAddress().getPort(), THREE.toInetAddress())) {
+            peer.setSoTimeout(20_000);
+            List<Integer> ports = portsOfFlows(workers.getFirst(), peer);
+            assertThat(ports).doesNotHaveDuplicates();
+            assertThat(portsOfFlows(workers.get(1), peer)).isEqualTo(ports);
+
+            workers.getFirst().close();
+            workers.getFirst().close();
+            workers.get(1).close();
+            assertThat(portsOfFlows(workers.getLast(), peer))
+                    .as("when the others are closed")
+                    .isEqualTo(ports);
+
+            workers.getLast().close();
+            try (var free = new DatagramSocket(ports.getLast(), ONE.toInetAddress())) {
+                assertThat(free.isBound()).isTrue();
+            }
+        } finally {
+            workers.forEach(LinuxUdpSocket::close);
+        }
+    }
+
+    private List<Integer> portsOfFlows(LinuxUdpSocket worker, DatagramSocket peer) throws IOException {
+        var ports = new ArrayList<Integer>();
+        for (int flow = 0; flow < 128; flow++) {
+            sent.clear();
+            sent.setFlow(Packets.append(sent, THREE, "packet"), flow);
+            worker.send(sent, 0, 1);
+            var datagram = new DatagramPacket(new byte[16], 16);
+            peer.receive(datagram);
+            ports.add(datagram.getPort());
+        }
+        return ports;
     }
 }

@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 class PortSpreadTest {
     private static final int LONG = 5000;
 
-    private final PortSpread spread = new PortSpread(64);
+    private final PortSpread spread = new PortSpread(64, 1);
 
     private long portsOf64Flows() {
         return IntStream.range(0, 64)
-                .map(flow -> spread.socketOf(flow * 0x9e37_79b9))
+                .map(flow -> PortSpread.socketOf(flow * 0x9e37_79b9, spread.used()))
                 .distinct()
                 .count();
     }
@@ -44,10 +44,19 @@ class PortSpreadTest {
 
     @Test
     void oneSocketIsAllThereIs() {
-        var single = new PortSpread(1);
+        var single = new PortSpread(1, 1);
         for (int i = 0; i < LONG; i++) {
             single.note(40);
         }
-        assertThat(single.socketOf(12_345)).isZero();
+        assertThat(PortSpread.socketOf(12_345, single.used())).isZero();
+    }
+
+    @Test
+    void aCrowdKeepsTwoPortsForEachWorker() {
+        var shared = new PortSpread(128, 4);
+        for (int i = 0; i < LONG; i++) {
+            shared.note(40);
+        }
+        assertThat(shared.used()).isEqualTo(8);
     }
 }
