@@ -62,8 +62,8 @@ public final class WarmUp implements AutoCloseable {
     /** One in so many rounds fills the batch. */
     private static final int BURST = 16;
 
-    /** One in so many fills it with a stream, which takes as long as ten other rounds. */
-    private static final int BULK = 32;
+    /** One in so many fills it with a stream, which takes as long as twenty other rounds. */
+    private static final int BULK = 64;
 
     private static final int SLOTS = 16;
     private static final int ROOM = 65_535;
@@ -145,12 +145,14 @@ public final class WarmUp implements AutoCloseable {
                 if (round / 4 % BURST == 0) {
                     next.fillWithSmall(outboundBatch);
                 } else if (round / 4 % BULK == 1) {
+                    // Two batches, as in a worker's turn: more arrives than one packet for a device holds.
+                    next.fillWithBulk(outboundBatch);
+                    send(outboundBatch, outbound, network, here, round);
                     next.fillWithBulk(outboundBatch);
                 } else {
                     next.fill(outboundBatch, 1 + round / 4 % MOST_PACKETS);
                 }
-                workload.send(outboundBatch, 0, outboundBatch.count());
-                outbound.run(device, network, here, null, round);
+                send(outboundBatch, outbound, network, here, round);
                 for (int i = 0; i < MOST_PACKETS; i++) { // the last ones find nothing, as happens
                     (round % 8 == 0 ? other : inbound).run(there, null, round);
                 }
@@ -160,6 +162,15 @@ public final class WarmUp implements AutoCloseable {
                 round++;
             }
             return true;
+        }
+    }
+
+    private void send(PacketBatch batch, OutboundPath path, int network, ForwardingTable table, int round)
+            throws IOException {
+        workload.send(batch, 0, batch.count());
+        path.run(device, network, table, null, round);
+        if (batch.isFull()) {
+            path.run(device, network, table, null, round); // finds nothing, as a worker's second batch may
         }
     }
 

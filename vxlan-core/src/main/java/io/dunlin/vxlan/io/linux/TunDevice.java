@@ -255,7 +255,8 @@ public final class TunDevice implements PacketDevice {
 
     @Override
     public PacketDevice queue(int number) {
-        return queues.length == 1 ? this : queues[number];
+        // No branch: a warm-up has devices with one queue, and the compiler would bet on that.
+        return queues[Math.min(number, queues.length - 1)];
     }
 
     @Override
