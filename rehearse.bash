@@ -1,9 +1,10 @@
 # Sourced by ./overlay-node and packages/record-classes, for a JVM that is to learn what a node needs. They have set $jdk, $jar and $jvm_flags.
 
-# Runs a node from its start until it is warm, with further flags for the JVM: rehearse FLAG... It has as many remotes as have the JVM see what
-# counts where there are more. Its address is loopback's, and hardly anybody else's.
+# rehearse node|manager FLAG... runs a node from its start until it is warm, with further flags for the JVM. A manager then begins a swarm.
+# Its address is loopback's, and hardly anybody else's.
 rehearse() {
-    local directory address pid i
+    local role=$1 directory address pid i
+    shift
     directory=$(mktemp -d)
     address=127.$((RANDOM % 256)).$((RANDOM % 256)).1
     cat >"$directory/node.yaml" <<YAML
@@ -16,11 +17,9 @@ networks:
     vni: 4096
     subnets: [10.0.0.0/16]
     remotes:
+      - {name: web, addresses: [10.0.0.2], vtep: 127.0.0.1}
 YAML
-    for ((i = 2; i < 5000; i++)); do
-        echo "      - {name: web.$i, addresses: [10.0.$((i / 256)).$((i % 256))], vtep: 127.0.0.1}"
-    done >>"$directory/node.yaml"
-    "$jdk/bin/java" "${jvm_flags[@]}" "$@" -Ddunlin.rehearsal=true -jar "$jar" run --config "$directory/node.yaml" --state "$directory/state" \
+    "$jdk/bin/java" "${jvm_flags[@]}" "$@" -jar "$jar" run --config "$directory/node.yaml" --state "$directory/state" \
         >"$directory/log" 2>&1 </dev/null &
     pid=$!
     for ((i = 0; i < 200; i++)); do
@@ -28,9 +27,10 @@ YAML
         kill -0 $pid 2>/dev/null || break
         sleep 0.1
     done
-    # what managers need is part of it, too
-    "$jdk/bin/java" "${jvm_flags[@]}" -jar "$jar" swarm init --control "$directory/control.sock" --advertise-addr "$address" \
-        --listen-addr "$address:0" >>"$directory/log" 2>&1 || true
+    if [ "$role" = manager ]; then
+        "$jdk/bin/java" "${jvm_flags[@]}" -jar "$jar" swarm init --control "$directory/control.sock" --advertise-addr "$address" \
+            --listen-addr "$address:0" >>"$directory/log" 2>&1 || true
+    fi
     kill $pid 2>/dev/null || true
     wait $pid || true
     rm -rf "$directory"

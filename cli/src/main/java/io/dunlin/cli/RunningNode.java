@@ -26,8 +26,6 @@ import java.util.stream.Collectors;
  * was started is ended in reverse order, at the end or where a later part fails.
  */
 final class RunningNode implements AutoCloseable {
-    /** The script overlay-node sets this property for the one start whose classes and profiles it keeps for all others. */
-    private static final String REHEARSAL = "dunlin.rehearsal";
 
     private final Deque<Part> parts = new ArrayDeque<>();
     private final OverlayNode node;
@@ -105,9 +103,7 @@ final class RunningNode implements AutoCloseable {
 
     /** As {@link OverlayNode#warmUp}. */
     boolean warmUp() throws IOException {
-        // A rehearsal leaves no profiles of the data path: with them the JVM takes longer to compile it
-        // (docs/adr/0013).
-        return Boolean.getBoolean(REHEARSAL) ? node.warmUpPorts() : node.warmUp();
+        return node.warmUp();
     }
 
     private void putUp(NodePlan plan, Belonging belonging, ControlDesk desk, boolean mayReveal) {
