@@ -21,9 +21,9 @@ public final class Main {
 
     /** As from a shell, but for the end of the JVM. */
     static int run(PrintWriter out, PrintWriter err, String... arguments) {
-        var root = new OverlayNodeCommand();
-        return new CommandLine(root)
-                .setOut(out)
+        CommandLine program = OverlayNodeCommand.neededBy(arguments);
+        RootCommand root = program.getCommand();
+        return program.setOut(out)
                 .setErr(err)
                 .setUsageHelpAutoWidth(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)

@@ -1,13 +1,11 @@
 package io.dunlin.cli;
 
+import java.util.Set;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ScopeType;
 
-/** {@code overlay-node}: help and version by itself. */
+/** {@code overlay-node} with all its commands. */
 @Command(
-        name = "overlay-node",
-        description = "Runs and inspects nodes of an overlay network that lives in user space (VXLAN over UDP).",
         subcommands = {
             RunCommand.class,
             StatusCommand.class,
@@ -31,32 +29,21 @@ import picocli.CommandLine.ScopeType;
             NodeCommand.class,
             CompletionCommand.class,
             HelpCommand.class
-        },
-        mixinStandardHelpOptions = true,
-        scope = ScopeType.INHERIT,
-        versionProvider = Version.class,
-        synopsisSubcommandLabel = "COMMAND",
-        sortOptions = false,
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:all went well",
-            "1:a failure while running: one line on standard error",
-            "2:bad input, or something is missing: one line on standard error says what to do",
-            "128+N:ended by signal N"
-        },
-        optionListHeading = "%nOptions:%n",
-        commandListHeading = "%nCommands:%n",
-        footerHeading = "%nExamples:%n",
-        footer = {
-            "  overlay-node demo                        see it work, on this machine",
-            "  overlay-node run --config node.yaml      run a node",
-            "  overlay-node help COMMAND                more about a command"
         })
-final class OverlayNodeCommand extends CommandGroup {
-    @Option(names = "--debug", scope = ScopeType.INHERIT, description = "Print stack traces of failures.")
-    private boolean debug;
+final class OverlayNodeCommand extends RootCommand {
 
-    boolean debug() {
-        return debug;
+    /** These commands describe the others. */
+    private static final Set<Class<?>> NEED_ALL = Set.of(HelpCommand.class, CompletionCommand.class);
+
+    /** Returns as much of the program as the arguments need. To model all commands takes picocli as long as the rest of a node's start. */
+    static CommandLine neededBy(String... arguments) {
+        String first = arguments.length == 0 ? "" : arguments[0];
+        for (Class<?> command :
+                OverlayNodeCommand.class.getAnnotation(Command.class).subcommands()) {
+            if (command.getAnnotation(Command.class).name().equals(first) && !NEED_ALL.contains(command)) {
+                return new CommandLine(new RootCommand()).addSubcommand(command);
+            }
+        }
+        return new CommandLine(new OverlayNodeCommand());
     }
 }

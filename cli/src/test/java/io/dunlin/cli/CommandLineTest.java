@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,23 @@ class CommandLineTest {
                 .allSatisfy(option -> assertThat(out.toString()).contains(option.longestName()));
         assertThat(out.toString()).contains("Exit codes:", "Examples:", name);
         assertThat(err.toString()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void aCommandIsTheSameWithoutTheOthers(CommandLine command) {
+        List<String> words = List.of(command.getCommandSpec().qualifiedName(" ").split(" "));
+        CommandLine alone = OverlayNodeCommand.neededBy(words.get(1));
+        for (String word : words.subList(1, words.size())) {
+            alone = Objects.requireNonNull(alone.getSubcommands().get(word));
+        }
+        assertThat(alone.getUsageMessage()).isEqualTo(command.getUsageMessage());
+    }
+
+    @Test
+    void aNodeStartsWithoutTheOtherCommands() {
+        assertThat(OverlayNodeCommand.neededBy("run", "--check").getSubcommands())
+                .containsOnlyKeys("run");
     }
 
     @Test

@@ -5,7 +5,7 @@ import static io.dunlin.node.background.NodeLog.LOG;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Service;
 import io.dunlin.node.addresses.Holders;
-import io.dunlin.node.background.RareEvent;
+import io.dunlin.node.background.RareEvents;
 import io.dunlin.node.background.SaidOnce;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.records.EndpointRecord;
@@ -279,7 +279,7 @@ public final class NetworkServices {
     }
 
     private void record(ServiceRole role, String backend, String change) {
-        new RareEvent.Drain(node.name(), networkName(), role.service(), backend, change).commit();
+        RareEvents.drain(node.name(), networkName(), role.service(), backend, change);
     }
 
     private Endpoint require(String name) {

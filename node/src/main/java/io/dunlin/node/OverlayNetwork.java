@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.toMap;
 
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.addresses.AddressAuthority;
-import io.dunlin.node.background.RareEvent;
+import io.dunlin.node.background.RareEvents;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.GossipedPeers;
 import io.dunlin.node.records.EndpointRecord;
@@ -257,7 +257,7 @@ public final class OverlayNetwork implements AutoCloseable {
                 member.announce(endpoint.name(), told);
             }
             node.services().attached(node.name(), endpoint.name(), told);
-            new RareEvent.Endpoint(node.name(), spec.name(), endpoint.name(), "attached").commit();
+            RareEvents.endpoint(node.name(), spec.name(), endpoint.name(), "attached");
             return attached;
         });
     }
@@ -366,7 +366,7 @@ public final class OverlayNetwork implements AutoCloseable {
             if (!endpoints.remove(name, endpoint)) {
                 return;
             }
-            new RareEvent.Endpoint(node.name(), spec.name(), name, "detached").commit();
+            RareEvents.endpoint(node.name(), spec.name(), name, "detached");
             ClusterMember member = node.member();
             if (member != null) {
                 member.withdraw(vni, name);

@@ -18,7 +18,10 @@ final class CniState {
     private static final int VERSION = 1;
 
     private static final int LONGEST = 1 << 24;
-    private static final JsonMapper JSON = new JsonMapper();
+    /** Holds the mapper, which a node without containers then never loads. */
+    private static final class Json {
+        static final JsonMapper MAPPER = new JsonMapper();
+    }
 
     private final Path path;
     private final List<CniAttachment> attachments = new ArrayList<>();
@@ -30,7 +33,7 @@ final class CniState {
             return;
         }
         Optional<byte[]> kept = new PrivateFile(path, LONGEST).read();
-        JsonNode json = JSON.readTree(kept.orElseThrow(() -> new IOException("it went while it was read")));
+        JsonNode json = Json.MAPPER.readTree(kept.orElseThrow(() -> new IOException("it went while it was read")));
         int version = json.path("version").asInt();
         if (version < 1 || version > VERSION) {
             throw new IOException("it is of version " + version + ", and this program reads up to " + VERSION
@@ -63,13 +66,13 @@ final class CniState {
 
     /** The directory is made with the first container: most nodes have none. */
     private void save() throws IOException {
-        ObjectNode json = JSON.createObjectNode().put("version", VERSION);
+        ObjectNode json = Json.MAPPER.createObjectNode().put("version", VERSION);
         ArrayNode all = json.putArray("attachments");
         attachments.forEach(each -> all.add(each.toJson()));
         Path directory = path.toAbsolutePath().getParent();
         if (directory != null) {
             Files.createDirectories(directory);
         }
-        new PrivateFile(path, LONGEST).write(JSON.writeValueAsBytes(json));
+        new PrivateFile(path, LONGEST).write(Json.MAPPER.writeValueAsBytes(json));
     }
 }

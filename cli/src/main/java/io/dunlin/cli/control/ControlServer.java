@@ -1,9 +1,7 @@
 package io.dunlin.cli.control;
 
 import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.cli.outcome.BadInput;
@@ -40,10 +38,6 @@ public final class ControlServer implements AutoCloseable {
 
     /** For the request to arrive, and for each line of the answer to be taken. */
     static final Duration PATIENCE = Duration.ofSeconds(5);
-
-    static final JsonMapper JSON = JsonMapper.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
 
     private static final SocketFile.Purpose PURPOSE = new SocketFile.Purpose(
             "control socket", "\"control\" in the node's file, or XDG_RUNTIME_DIR", "another name or \"control\" path");

@@ -52,9 +52,8 @@ final class HttpSpeech implements Speech {
             throw new BadInput(
                     target[0] + ": allowed are " + METRICS + " and " + VERSION + "ASK, such as " + VERSION + "status");
         }
-        ObjectNode request = read.body().isEmpty()
-                ? JsonNodeFactory.instance.objectNode()
-                : object(ControlServer.JSON.readTree(read.body()));
+        ObjectNode request =
+                read.body().isEmpty() ? JsonNodeFactory.instance.objectNode() : object(JSON.readTree(read.body()));
         if (target.length == 2 && !target[1].isEmpty()) {
             for (String field : target[1].split("&", -1)) {
                 String[] parts = field.split("=", 2);

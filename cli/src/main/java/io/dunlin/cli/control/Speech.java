@@ -1,7 +1,9 @@
 package io.dunlin.cli.control;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
@@ -9,6 +11,11 @@ import java.io.IOException;
 
 /** How a client speaks on its connection: a line of JSON each way, or {@linkplain HttpSpeech HTTP} with the same JSON. */
 interface Speech {
+
+    /** Made when the first client speaks: its 250 classes are no part of a node's start. */
+    JsonMapper JSON = JsonMapper.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
     /** The outcome of a request, as an HTTP status (RFC 9110 section 15). */
     enum Status {
         DONE(200, "OK"),
@@ -33,7 +40,7 @@ interface Speech {
     Speech LINES = new Speech() {
         @Override
         public JsonNode request(String first, LineChannel lines) throws IOException {
-            return ControlServer.JSON.readTree(first);
+            return JSON.readTree(first);
         }
 
         @Override
@@ -69,6 +76,6 @@ interface Speech {
 
     /** A line of the answer: {@code value} as JSON, unless the client asked for something else. */
     default String line(Object value) throws JsonProcessingException {
-        return ControlServer.JSON.writeValueAsString(value);
+        return JSON.writeValueAsString(value);
     }
 }

@@ -7,7 +7,7 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** What happens to a node rarely, as an event of Java's Flight Recorder. There is none for packets. It costs next to nothing while nobody records. */
+/** What happens to a node rarely, as an event of Java's Flight Recorder. There is none for packets. {@link RareEvents} commits them. */
 @Category("Dunlin")
 @StackTrace(false)
 public abstract sealed class RareEvent extends Event {

@@ -21,7 +21,7 @@ import io.dunlin.node.KeysStatus;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.FileWarning;
-import io.dunlin.node.background.RareEvent;
+import io.dunlin.node.background.RareEvents;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -208,7 +208,7 @@ public final class ClusterKeys {
         KeyId newest = ring.newest();
         long epoch = newest == null ? 0 : newest.epoch();
         if (epoch != status.epoch()) {
-            new RareEvent.KeyTurn(name, epoch).commit();
+            RareEvents.keyTurn(name, epoch);
         }
         status = new KeysStatus(
                 epoch,

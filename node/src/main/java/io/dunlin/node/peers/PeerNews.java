@@ -2,7 +2,7 @@ package io.dunlin.node.peers;
 
 import static io.dunlin.node.background.NodeLog.PEERS;
 
-import io.dunlin.node.background.RareEvent;
+import io.dunlin.node.background.RareEvents;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class PeerNews {
     }
 
     void add(Event event, String node) {
-        new RareEvent.Peer(self, node, event.text).commit();
+        RareEvents.peer(self, node, event.text);
         untold.computeIfAbsent(event, _ -> new ArrayList<>()).add(node);
     }
 
