@@ -29,7 +29,8 @@ import picocli.CommandLine.ScopeType;
             "  overlay-node help COMMAND                more about a command"
         })
 class RootCommand extends CommandGroup {
-    @Option(names = "--debug", scope = ScopeType.INHERIT, description = "Print stack traces of failures.")
+    // Last in the help, wherever picocli would inherit it to.
+    @Option(names = "--debug", order = 1, scope = ScopeType.INHERIT, description = "Print stack traces of failures.")
     private boolean debug;
 
     boolean debug() {
