@@ -41,7 +41,8 @@ final class OverlayNodeCommand extends RootCommand {
         for (Class<?> command :
                 OverlayNodeCommand.class.getAnnotation(Command.class).subcommands()) {
             if (command.getAnnotation(Command.class).name().equals(first) && !NEED_ALL.contains(command)) {
-                return new CommandLine(new RootCommand()).addSubcommand(command);
+                // Given a class, addSubcommand would not run its model transformer.
+                return new CommandLine(new RootCommand()).addSubcommand(new CommandLine(command));
             }
         }
         return new CommandLine(new OverlayNodeCommand());
