@@ -14,11 +14,11 @@ class StartClassesTest {
     @Test
     void aNodeThatNobodyAsksLoadsNoJsonMapperAndNoTls(@TempDir Path directory) throws IOException {
         Path config = Files.writeString(directory.resolve("node.yaml"), """
-    node: lean
-    dataPath: {address: 127.0.213.1, mtu: 1500}
-    networks:
-      - {name: backend, vni: 4096, subnets: [10.0.0.0/24]}
-    """);
+                node: lean
+                dataPath: {address: 127.0.213.1, mtu: 1500}
+                networks:
+                  - {name: backend, vni: 4096, subnets: [10.0.0.0/24]}
+                """);
         Path classes = directory.resolve("classes");
         var builder = new ProcessBuilder(OwnProgram.command(
                 "run",

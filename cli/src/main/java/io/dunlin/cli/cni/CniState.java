@@ -18,6 +18,7 @@ final class CniState {
     private static final int VERSION = 1;
 
     private static final int LONGEST = 1 << 24;
+
     /** Holds the mapper, which a node without containers then never loads. */
     private static final class Json {
         static final JsonMapper MAPPER = new JsonMapper();

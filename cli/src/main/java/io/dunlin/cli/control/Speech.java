@@ -16,6 +16,7 @@ interface Speech {
     JsonMapper JSON = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
+
     /** The outcome of a request, as an HTTP status (RFC 9110 section 15). */
     enum Status {
         DONE(200, "OK"),

@@ -1,5 +1,7 @@
 package io.dunlin.vxlan.io.linux;
 
+import java.util.concurrent.atomic.AtomicInteger;
+
 /**
  * Chooses the source port, that is the sending socket, of each flow. All flows are spread over all ports, as routers and receivers want it, unless batch
  * after batch brings small packets of many flows. Datagrams of one port can leave as one message, and each port takes a call of its own: with 64 ports such a
@@ -17,11 +19,9 @@ final class PortSpread {
     private static final int SHARED_PORTS = 4;
 
     private final int ports;
-    private final int few;
-
-    // written under the lock
+    private final int portsOfACrowd;
+    private final AtomicInteger crowded = new AtomicInteger();
     private volatile int used;
-    private volatile int crowded;
 
     /**
      * @param ports a power of two
@@ -29,7 +29,7 @@ final class PortSpread {
      */
     PortSpread(int ports, int workers) {
         this.ports = ports;
-        this.few = Math.min(ports, Math.max(SHARED_PORTS, Integer.highestOneBit(2 * workers)));
+        this.portsOfACrowd = Math.min(ports, Math.max(SHARED_PORTS, Integer.highestOneBit(2 * workers)));
         this.used = ports;
     }
 
@@ -55,19 +55,14 @@ final class PortSpread {
 
     /** Says of how many {@linkplain #ownSocketOf own sockets} a batch had small packets. */
     void note(int sockets) {
-        boolean isCrowded = sockets > CROWD;
-        if (crowded != (isCrowded ? PATIENCE : 0)) {
-            count(isCrowded);
-        }
-    }
-
-    private synchronized void count(boolean isCrowded) {
-        if (isCrowded) {
-            crowded = Math.min(crowded + 1, PATIENCE);
-            if (crowded == PATIENCE) {
-                used = few;
-            }
-        } else if (crowded > 0 && --crowded == 0) {
+        int before = crowded.get();
+        int after = Math.clamp(before + (sockets > CROWD ? 1L : -1L), 0, PATIENCE);
+        if (after != before) {
+            crowded.compareAndSet(
+                    before, after); // if another worker came between, one batch in thousands is not counted
+        } else if (after == PATIENCE && used != portsOfACrowd) {
+            used = portsOfACrowd;
+        } else if (after == 0 && used != ports) {
             used = ports;
         }
     }
