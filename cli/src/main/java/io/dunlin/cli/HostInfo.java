@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * What a machine offers a node. The names are those of {@code info --format json}, which scripts read.
  *
- * @param encryption what encrypts, the fastest first
+ * @param encryption the engines that can encrypt; a node takes the first
  * @param missing why others cannot
  */
 record HostInfo(

@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -64,7 +63,6 @@ final class InfoCommand implements Callable<Integer> {
 
     private static HostInfo info() throws IOException {
         AeadEngines engines = AeadEngines.find(System::nanoTime);
-        String fastest = engines.fastest().name();
         var missing = new LinkedHashMap<String, String>();
         engines.missing().forEach(each -> missing.put(each.engine(), each.why()));
         return new HostInfo(
@@ -77,12 +75,7 @@ final class InfoCommand implements Callable<Integer> {
                 Linux.unavailableReason()
                         .map(reason -> "portable, one datagram at a time: " + reason)
                         .orElse("linux: system calls by the batch"),
-                Stream.concat(
-                                Stream.of(fastest),
-                                engines.tested().stream()
-                                        .map(each -> each.engine().name())
-                                        .filter(name -> !name.equals(fastest)))
-                        .toList(),
+                engines.tested().stream().map(each -> each.engine().name()).toList(),
                 missing,
                 tun(),
                 privileges(),

@@ -67,7 +67,7 @@ public record NodeConfig(
 
     /** What computes AES-GCM. */
     public enum Engine {
-        /** The fastest that this machine has, by a measurement of some tens of milliseconds. */
+        /** The fastest for packets that this machine has: ipsec-mb, else OpenSSL, else the JDK's. */
         AUTO(""),
         /** Intel's library, on x86-64. */
         IPSEC_MB("ipsec-mb"),
@@ -83,7 +83,16 @@ public record NodeConfig(
         }
 
         /**
-         * The engine itself.
+         * Loads the engine, and no other.
+         *
+         * @throws IllegalArgumentException if this machine does not have it, with the reason
+         */
+        public AeadEngine load() {
+            return this == AUTO ? AeadEngines.loadBest() : AeadEngines.load(prefix);
+        }
+
+        /**
+         * Chooses the engine among those that are loaded. {@link #AUTO} goes by their measurement.
          *
          * @throws IllegalArgumentException if this machine does not have it, with the reason
          */

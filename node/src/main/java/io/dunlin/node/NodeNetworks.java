@@ -18,8 +18,7 @@ final class NodeNetworks {
 
     NodeNetworks(NodeContext node) {
         this.node = node;
-        this.encryption = new NodeEncryption(
-                node.name(), node.config().aead(), node.nanoClock(), node.dataPaths(), this::isEncrypting);
+        this.encryption = new NodeEncryption(node.name(), node.config().aead(), node.dataPaths(), this::isEncrypting);
     }
 
     NodeEncryption encryption() {

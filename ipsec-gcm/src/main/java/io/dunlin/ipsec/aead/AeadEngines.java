@@ -2,8 +2,8 @@ package io.dunlin.ipsec.aead;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The engines that this machine has, each of which gave right answers, with how fast they were. */
 public final class AeadEngines {
@@ -22,6 +22,16 @@ public final class AeadEngines {
      */
     public record Tested(AeadEngine engine, long nanosPerKilobyte) {}
 
+    /** An engine that is not loaded yet. */
+    private record Candidate(String name, Supplier<Probe> probe) {}
+
+    /** The fastest for packets first (docs/adr/0016). The JDK's is always there, so Bouncy Castle is taken by its name alone. */
+    private static final List<Candidate> CANDIDATES = List.of(
+            new Candidate("ipsec-mb", IpsecMb::probe),
+            new Candidate("OpenSSL", Openssl::probe),
+            new Candidate("JDK", () -> new Probe.Found(new JdkCipher())),
+            new Candidate("Bouncy Castle", BouncyCastle::probe));
+
     private final List<Tested> tested;
     private final List<Probe.Missing> missing;
 
@@ -31,7 +41,36 @@ public final class AeadEngines {
     }
 
     /**
-     * Looks for engines, and tries those that are there; takes some tens of milliseconds.
+     * Returns the best engine for packets that this machine has: ipsec-mb, else OpenSSL, else the JDK's. It loads no other, where {@link #find} loads all.
+     *
+     * @throws IllegalStateException if it gives a wrong answer
+     */
+    public static AeadEngine loadBest() {
+        for (Candidate candidate : CANDIDATES) {
+            if (candidate.probe().get() instanceof Probe.Found(AeadEngine engine)) {
+                return SelfTest.checked(engine);
+            }
+        }
+        throw new AssertionError("the JDK's engine is always there");
+    }
+
+    /**
+     * Returns the engine that {@link #named} would, and loads no other unless it is missing.
+     *
+     * @throws IllegalArgumentException if there is none, naming those that there are, and why others are missing
+     * @throws IllegalStateException if it gives a wrong answer
+     */
+    public static AeadEngine load(String name) {
+        for (Candidate candidate : CANDIDATES) {
+            if (begins(candidate.name(), name) && candidate.probe().get() instanceof Probe.Found(AeadEngine engine)) {
+                return SelfTest.checked(engine);
+            }
+        }
+        return find(() -> 0).named(name);
+    }
+
+    /**
+     * Loads all engines, and tries and measures those that are there; takes some tenths of a second.
      *
      * @param nanoTime a monotonic clock, to measure by
      * @throws IllegalStateException if one gives a wrong answer: a machine whose AES is wrong is not to be trusted with any
@@ -39,9 +78,8 @@ public final class AeadEngines {
     public static AeadEngines find(LongSupplier nanoTime) {
         var tested = new ArrayList<Tested>();
         var missing = new ArrayList<Probe.Missing>();
-        for (Probe probe :
-                List.of(IpsecMb.probe(), Openssl.probe(), new Probe.Found(new JdkCipher()), BouncyCastle.probe())) {
-            switch (probe) {
+        for (Candidate candidate : CANDIDATES) {
+            switch (candidate.probe().get()) {
                 case Probe.Found(AeadEngine engine) -> tested.add(new Tested(engine, SelfTest.run(engine, nanoTime)));
                 case Probe.Missing it -> missing.add(it);
             }
@@ -49,7 +87,7 @@ public final class AeadEngines {
         return new AeadEngines(List.copyOf(tested), List.copyOf(missing));
     }
 
-    /** In the order of preference that holds where they are equally fast: the native ones first. */
+    /** In the order of preference: {@link #loadBest} takes the first. */
     public List<Tested> tested() {
         return tested;
     }
@@ -75,10 +113,8 @@ public final class AeadEngines {
      * @throws IllegalArgumentException if there is none, naming those that there are, and why others are missing
      */
     public AeadEngine named(String name) {
-        String wanted = name.toLowerCase(Locale.ROOT);
         for (Tested each : tested) {
-            if (!wanted.isEmpty()
-                    && each.engine().name().toLowerCase(Locale.ROOT).startsWith(wanted)) {
+            if (begins(each.engine().name(), name)) {
                 return each.engine();
             }
         }
@@ -87,5 +123,9 @@ public final class AeadEngines {
                 missing.stream().map(each -> each.engine() + ": " + each.why()).toList();
         throw new IllegalArgumentException("no AEAD engine \"" + name + "\"; there are " + String.join(", ", names)
                 + (whyNot.isEmpty() ? "" : " (missing: " + String.join("; ", whyNot) + ")"));
+    }
+
+    private static boolean begins(String name, String wanted) {
+        return !wanted.isEmpty() && name.regionMatches(true, 0, wanted, 0, wanted.length());
     }
 }

@@ -34,12 +34,19 @@ final class SelfTest {
         return HexFormat.of().parseHex(digits);
     }
 
-    /** Nanoseconds that sealing a kilobyte takes, the best of {@value #RUNS} runs. */
-    static long run(AeadEngine engine, LongSupplier nanoTime) {
+    /** Returns the engine if its answers are right, and throws {@link IllegalStateException} if not. */
+    static AeadEngine checked(AeadEngine engine) {
         try (var arena = Arena.ofConfined()) {
             check(engine, arena, KEY_128, SEALED_128);
             check(engine, arena, KEY_256, SEALED_256);
-            return measure(engine, arena, nanoTime);
+            return engine;
+        }
+    }
+
+    /** Nanoseconds that sealing a kilobyte takes, the best of {@value #RUNS} runs. */
+    static long run(AeadEngine engine, LongSupplier nanoTime) {
+        try (var arena = Arena.ofConfined()) {
+            return measure(checked(engine), arena, nanoTime);
         }
     }
 

@@ -201,6 +201,21 @@ class AeadTest {
         assertThatThrownBy(() -> engines.named("")).isInstanceOf(IllegalArgumentException.class);
     }
 
+    @Test
+    void loadsEachEngineByItsNameAndTheFirstAsTheBest() {
+        List<String> names = AeadEngines.find(System::nanoTime).tested().stream()
+                .map(each -> each.engine().name())
+                .toList();
+        assertThat(AeadEngines.loadBest().name()).isEqualTo(names.getFirst());
+        assertThat(names)
+                .allSatisfy(name -> assertThat(AeadEngines.load(name).name()).isEqualTo(name));
+        assertThat(AeadEngines.load("jdk").name()).startsWith("JDK");
+        assertThatThrownBy(() -> AeadEngines.load("rot13"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith("no AEAD engine \"rot13\"; there are ");
+        assertThatThrownBy(() -> AeadEngines.load("")).isInstanceOf(IllegalArgumentException.class);
+    }
+
     private static Memory random(Arena arena, SplittableRandom random, int length) {
         var bytes = new byte[length];
         random.nextBytes(bytes);

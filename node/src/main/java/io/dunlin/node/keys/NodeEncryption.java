@@ -5,14 +5,12 @@ import static io.dunlin.node.background.NodeLog.LOG;
 import io.dunlin.ipsec.EspTable;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
-import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.workers.DataPaths;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class NodeEncryption {
     private final String node;
     private final NodeConfig.Engine choice;
-    private final LongSupplier nanoClock;
     private final DataPaths dataPaths;
     private final BooleanSupplier isNeeded;
 
@@ -33,18 +30,11 @@ public final class NodeEncryption {
     /**
      * @param node its name
      * @param choice which engine it is to use
-     * @param nanoClock monotonic: engines are compared by it
      * @param isNeeded whether the node takes part in an encrypted network
      */
-    public NodeEncryption(
-            String node,
-            NodeConfig.Engine choice,
-            LongSupplier nanoClock,
-            DataPaths dataPaths,
-            BooleanSupplier isNeeded) {
+    public NodeEncryption(String node, NodeConfig.Engine choice, DataPaths dataPaths, BooleanSupplier isNeeded) {
         this.node = node;
         this.choice = choice;
-        this.nanoClock = nanoClock;
         this.dataPaths = dataPaths;
         this.isNeeded = isNeeded;
     }
@@ -92,7 +82,7 @@ public final class NodeEncryption {
     public AeadEngine engine() {
         AeadEngine chosen = engine;
         if (chosen == null) {
-            chosen = choice.of(AeadEngines.find(nanoClock));
+            chosen = choice.load();
             engine = chosen;
             LOG.info("node {}: AES-GCM by {}", node, chosen.name());
         }
