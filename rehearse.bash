@@ -23,7 +23,7 @@ YAML
         >"$directory/log" 2>&1 </dev/null &
     pid=$!
     for ((i = 0; i < 200; i++)); do
-        ! grep -q "is warm" "$directory/log" || break
+        ! grep -qs "is warm" "$directory/log" || break
         kill -0 $pid 2>/dev/null || break
         sleep 0.1
     done
