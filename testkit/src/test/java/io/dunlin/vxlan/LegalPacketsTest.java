@@ -235,6 +235,39 @@ class LegalPacketsTest {
     }
 
     @Test
+    void givesBothDirectionsOneFlow() {
+        Transport there = Transport.udp(50_000, 53, NOTHING);
+        Transport back = Transport.udp(53, 50_000, NOTHING);
+        assertThat(flow(ipv4("10.0.0.2", "10.0.0.3").carrying(there).bytes()))
+                .isEqualTo(flow(ipv4("10.0.0.3", "10.0.0.2").carrying(back).bytes()))
+                .as("the same ports at each other's addresses")
+                .isNotEqualTo(flow(ipv4("10.0.0.2", "10.0.0.3").carrying(back).bytes()));
+        assertThat(flow(ipv6("fd00::2", "fd00::3").carrying(there).bytes()))
+                .isEqualTo(flow(ipv6("fd00::3", "fd00::2").carrying(back).bytes()))
+                .isNotEqualTo(flow(ipv6("fd00::2", "fd00::3").carrying(back).bytes()));
+    }
+
+    @Test
+    void aPacketThatIsHashedAnewKeepsItsFlowAlsoAsAFragment() {
+        Transport udp = Transport.udp(1, 2, payload(24));
+        for (byte[] packet : new byte[][] {
+            ipv4().bytes(),
+            ipv6().bytes(),
+            ipv4().carrying(Transport.icmp(8, 0, 0, NOTHING)).bytes(),
+            ipv4().carrying(udp).flagsAndOffset(0x2000).bytes(),
+            ipv4().carrying(Transport.raw(17, payload(5)))
+                    .flagsAndOffset(0x000c)
+                    .bytes(),
+            ipv6().fragment(0, true).carrying(udp).bytes()
+        }) {
+            try (var one = OnePacket.checked(packet)) {
+                FlowHash.renew(one.batch, 0);
+                assertThat(one.batch.flow(0)).isEqualTo(flow(packet));
+            }
+        }
+    }
+
+    @Test
     void spreadsFlowsOverFourSourcePorts() {
         var counts = new int[4];
         for (int port = 1; port <= 4000; port++) {

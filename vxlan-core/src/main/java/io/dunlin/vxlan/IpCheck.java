@@ -96,8 +96,9 @@ public final class IpCheck {
         if ((more || offset != 0) && !isFragmentLegal(protocol, header, offset, payload, more)) {
             return DropReason.IP_FRAGMENT;
         }
-        long addresses = (long) source << 32 | Integer.toUnsignedLong(destination);
-        return faultOfTransport(batch, i, addresses, protocol, ip + header, payload, offset, more);
+        long from = FlowHash.address(source);
+        long to = FlowHash.address(destination);
+        return faultOfTransport(batch, i, from, to, protocol, ip + header, payload, offset, more);
     }
 
     private static @Nullable DropReason faultOfIpv6(PacketBatch batch, int i) {
@@ -166,8 +167,9 @@ public final class IpCheck {
         if ((more || offset != 0) && !isFragmentLegal(next, inFront, offset, fragmentBytes, more)) {
             return DropReason.IP_FRAGMENT;
         }
-        long addresses = mix(sourceHigh, sourceLow) ^ mix(destinationLow, destinationHigh);
-        return faultOfTransport(batch, i, addresses, next, at, left, offset, more);
+        long from = FlowHash.address(sourceHigh, sourceLow);
+        long to = FlowHash.address(destinationHigh, destinationLow);
+        return faultOfTransport(batch, i, from, to, next, at, left, offset, more);
     }
 
     /**
@@ -183,10 +185,10 @@ public final class IpCheck {
     }
 
     private static @Nullable DropReason faultOfTransport(
-            PacketBatch batch, int i, long addresses, int protocol, int at, int bytes, int offset, boolean more) {
+            PacketBatch batch, int i, long from, long to, int protocol, int at, int bytes, int offset, boolean more) {
         if (offset != 0) {
             batch.setTransport(i, protocol, PacketBatch.NO_TRANSPORT);
-            batch.setFlow(i, flow(addresses, 0));
+            batch.setFlow(i, FlowHash.of(from, to, FlowHash.NO_PORTS, 0));
             return null;
         }
         Memory memory = batch.memory();
@@ -209,11 +211,10 @@ public final class IpCheck {
             return DropReason.ND_UNANSWERED; // it is of one link, and never forwarded (RFC 4861)
         }
         batch.setTransport(i, protocol, at);
-        boolean hasPorts = (protocol == IpProtocol.TCP || protocol == IpProtocol.UDP) && !more;
         // All fragments of a packet must take one way. Only the first has ports, and in IPv6 the others may name an
         // extension header where the first one shows the protocol: so none of them counts either.
-        long ports = hasPorts ? (long) UdpHeader.ports(memory, at) << 8 : 0;
-        batch.setFlow(i, flow(addresses, more ? 0 : ports | protocol));
+        int ports = FlowHash.hasPorts(protocol) && !more ? UdpHeader.ports(memory, at) : FlowHash.NO_PORTS;
+        batch.setFlow(i, FlowHash.of(from, to, ports, more ? 0 : protocol));
         return null;
     }
 
@@ -263,15 +264,5 @@ public final class IpCheck {
     /** Neither multicast, unspecified, loopback, IPv4-compatible nor IPv4-mapped (RFC 6890); the last would find an IPv4 route. */
     private static boolean isUnicastIpv6(long high, long low) {
         return !isMulticastIpv6(high) && !(high == 0 && (low >>> 32 == 0 || IpAddress.isIpv4(high, low)));
-    }
-
-    private static int flow(long addresses, long portsAndProtocol) {
-        long hash = mix(addresses, portsAndProtocol);
-        return (int) (hash ^ hash >>> 32);
-    }
-
-    private static long mix(long a, long b) {
-        long hash = (a ^ Long.rotateLeft(b, 29)) * 0x9E37_79B9_7F4A_7C15L;
-        return (hash ^ hash >>> 32) * 0xD6E8_FEB8_6659_FD93L;
     }
 }

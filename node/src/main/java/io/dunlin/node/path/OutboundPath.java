@@ -4,6 +4,7 @@ import io.dunlin.lb.FlowSweep;
 import io.dunlin.lb.dns.NameStreams;
 import io.dunlin.node.names.GatewayNames;
 import io.dunlin.vxlan.EchoAnswer;
+import io.dunlin.vxlan.FlowHash;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.InnerMtu;
 import io.dunlin.vxlan.IpCheck;
@@ -327,6 +328,7 @@ public final class OutboundPath {
             case PASSED -> true;
             case REWRITTEN -> {
                 isRewritten = true;
+                FlowHash.renew(batch, i); // as the other node hashes the answers
                 if (trace != null) {
                     trace.balanced(batch, i);
                 }

@@ -123,6 +123,20 @@ class ServicesInPathsTest {
     }
 
     @Test
+    void bothNodesHashAConnectionToAVipAlike() {
+        web(ipv4("10.0.0.2", "10.0.0.80", syn(1000, 80)));
+        east.send("db", VNI, ipv4("10.0.0.3", "10.0.0.2", synAck(8080, 1000)));
+        assertThat(west.outboundBatch.flow(0)).isNotZero().isEqualTo(east.outboundBatch.flow(0));
+
+        web(Ipv6Packet.of("fd00::2", "fd00::80").carrying(udp(1000, 53)).bytes());
+        east.send(
+                "db",
+                VNI,
+                Ipv6Packet.of("fd00::3", "fd00::2").carrying(udp(53, 1000)).bytes());
+        assertThat(west.outboundBatch.flow(0)).isNotZero().isEqualTo(east.outboundBatch.flow(0));
+    }
+
+    @Test
     void whatIsSentToAVipArrivesAtABackendOfAnotherNodeAndTheAnswerComesFromTheVip() {
         web(ipv4("10.0.0.2", "10.0.0.80", syn(1000, 80)));
         web(ipv4("10.0.0.2", "10.0.0.80", udp(1000, 53)));

@@ -417,7 +417,7 @@ public final class PacketBatch implements AutoCloseable {
         length[index] = bytes;
     }
 
-    /** Hash of the inner flow (addresses, protocol, ports): packets of one flow have the same. */
+    /** Hash of the inner flow (addresses, protocol, ports): packets of one flow have the same, in both directions. */
     public int flow(int index) {
         return flow[index];
     }

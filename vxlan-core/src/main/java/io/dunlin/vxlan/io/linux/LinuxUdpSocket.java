@@ -40,6 +40,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     private final InetSocketAddress localAddress;
     private final int family;
     private final SendingSockets sending;
+    private final PortSpread.Tally tally;
     private final boolean joining;
     private final MessageArray incoming;
     private final DatagramSender sender;
@@ -60,6 +61,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
             boolean cutting) {
         this.receiving = receiving;
         this.sending = sending;
+        this.tally = sending.spread().newTally();
         this.localAddress = localAddress;
         this.family = family;
         this.joining = joining;
@@ -239,6 +241,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     private void take(int message, PacketBatch batch) {
         int bytes = incoming.received(message);
         int size = incoming.receivedSegmentSize(message);
+        tally.received(bytes);
         int first;
         if (size > 0 && UncutFrame.is(batch.memory(), batch.nextStart(), bytes)) {
             first = batch.append(bytes);
@@ -278,7 +281,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     public void send(PacketBatch batch, int from, int to) {
         PortSpread spread = sending.spread();
         int used = spread.used();
-        long small = 0; // two sockets may share a bit: this only tells a crowd
+        long small = 0;
+        int bytes = 0;
         boolean isForOwnPorts = false;
         for (int i = from; i < to; i++) {
             if (batch.isDropped(i)) {
@@ -291,7 +295,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
             } else {
                 int socket = PortSpread.socketOf(batch.flow(i), used);
                 due[socket / Long.SIZE] |= 1L << socket;
-                small |= batch.isCut(i) ? 0 : 1L << spread.ownSocketOf(batch.flow(i));
+                small |= batch.isCut(i) ? 0 : spread.bitOf(batch.flow(i));
+                bytes += batch.length(i);
             }
         }
         if (isForOwnPorts) {
@@ -302,7 +307,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
                 sendFrom(word * Long.SIZE + Long.numberOfTrailingZeros(due[word]), used, batch, from, to);
             }
         }
-        spread.note(Long.bitCount(small));
+        tally.sent(small, bytes);
     }
 
     private void sendFrom(int socket, int used, PacketBatch batch, int from, int to) {

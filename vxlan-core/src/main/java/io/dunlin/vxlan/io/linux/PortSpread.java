@@ -3,24 +3,32 @@ package io.dunlin.vxlan.io.linux;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Chooses the source port, that is the sending socket, of each flow. All flows are spread over all ports, as routers and receivers want it, unless batch
- * after batch brings small packets of many flows. Datagrams of one port can leave as one message, and each port takes a call of its own: with 64 ports such a
- * packet costs 2.5 µs, with four 0.5. Then flows share a few ports until that is over. A flow changes its port only when that begins or ends.
+ * Chooses the source port, that is the sending socket, of each flow. Flows are spread over all ports, as routers and receivers want it, unless the traffic is a crowd: mostly small
+ * packets of many flows. Datagrams of one port can leave as one message, and each port takes a call of its own: with 64 ports such a packet costs 2.5 µs, with four 0.5. A crowd
+ * therefore shares a few ports. A flow changes its port only when that begins or ends (docs/adr/0026).
  *
- * <p>All workers of a node share one: see {@link SendingSockets}.
+ * <p>All workers of a node share one: see {@link SendingSockets}. Each has a {@link Tally}, which votes.
  */
 final class PortSpread {
-    /** Ports that small packets of one batch leave from, beyond which it is crowded. */
-    private static final int CROWD = 8;
+    /** Batches that a worker sends from one vote to the next. */
+    private static final int BATCHES_OF_A_VOTE = 256;
 
-    /** Crowded batches, less the others, before flows share ports; and the other way round. That is a tenth of a second at full speed. */
-    private static final int PATIENCE = 4096;
+    /** Flows share ports once so many more votes are for it than against, and the other way round. That takes a tenth of a second at full speed. */
+    private static final int MAJORITY = 16;
+
+    /** To carry so many bytes of bulk costs about as much as one call. */
+    private static final int BYTES_OF_A_CALL = 4096;
+
+    /** Sharing begins where it saves a call for every second batch, and ends below one in eight. The gap keeps flows from changing their ports over and over. */
+    private static final int WORTH_SHARING = 2;
+
+    private static final int WORTH_KEEPING = 8;
 
     private static final int SHARED_PORTS = 4;
 
     private final int ports;
     private final int portsOfACrowd;
-    private final AtomicInteger crowded = new AtomicInteger();
+    private final AtomicInteger votes = new AtomicInteger();
     private volatile int used;
 
     /**
@@ -43,9 +51,9 @@ final class PortSpread {
         return hash(flow) & used - 1;
     }
 
-    /** Number of the socket that they would leave from if all were used. */
-    int ownSocketOf(int flow) {
-        return hash(flow) & ports - 1;
+    /** Returns a bit for the socket that they would leave from if all were used. Two sockets may share a bit, which is exact enough for a {@link Tally}. */
+    long bitOf(int flow) {
+        return 1L << socketOf(flow, ports);
     }
 
     /** Both halves: the lower bits alone may already have chosen the worker. */
@@ -53,17 +61,60 @@ final class PortSpread {
         return flow ^ flow >>> 16;
     }
 
-    /** Says of how many {@linkplain #ownSocketOf own sockets} a batch had small packets. */
-    void note(int sockets) {
-        int before = crowded.get();
-        int after = Math.clamp(before + (sockets > CROWD ? 1L : -1L), 0, PATIENCE);
-        if (after != before) {
-            crowded.compareAndSet(
-                    before, after); // if another worker came between, one batch in thousands is not counted
-        } else if (after == PATIENCE && used != portsOfACrowd) {
-            used = portsOfACrowd;
-        } else if (after == 0 && used != ports) {
-            used = ports;
+    Tally newTally() {
+        return new Tally();
+    }
+
+    private void vote(long savedCalls, long cost) {
+        boolean isShared = used == portsOfACrowd;
+        int vote = savedCalls * (isShared ? WORTH_KEEPING : WORTH_SHARING) >= cost ? 1 : -1;
+        int before = votes.get();
+        int after = Math.clamp((long) before + vote, 0, MAJORITY);
+        // If another worker came between, this vote is lost, and the next one counts.
+        if (votes.compareAndSet(before, after) && after % MAJORITY == 0) {
+            used = after == 0 ? ports : portsOfACrowd;
+        }
+    }
+
+    /**
+     * Weighs the calls that shared ports save one worker against all that it carries. Bulk counts in both directions, so the acknowledgements of many streams are no crowd: their ports
+     * choose the workers that send those streams. Worker's thread.
+     */
+    final class Tally {
+        private int batches;
+        private long savedCalls;
+        private long bytes;
+
+        private Tally() {}
+
+        /** Notes bytes that were received. */
+        void received(int count) {
+            bytes += count;
+        }
+
+        /**
+         * Notes a batch that was sent.
+         *
+         * @param small the {@linkplain #bitOf bits} of its packets that are no super-packets
+         */
+        void sent(long small, int count) {
+            savedCalls += Long.bitCount(small) - Long.bitCount(shared(small));
+            bytes += count;
+            if (++batches == BATCHES_OF_A_VOTE) {
+                vote(savedCalls, batches + bytes / BYTES_OF_A_CALL);
+                batches = 0;
+                savedCalls = 0;
+                bytes = 0;
+            }
+        }
+
+        /** Folds the bits of all sockets onto those that a crowd uses. */
+        private long shared(long sockets) {
+            long folded = sockets;
+            for (int half = Long.SIZE / 2; half >= portsOfACrowd; half /= 2) {
+                folded = (folded | folded >>> half) & (1L << half) - 1;
+            }
+            return folded;
         }
     }
 }

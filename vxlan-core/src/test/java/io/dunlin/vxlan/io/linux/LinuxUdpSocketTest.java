@@ -234,6 +234,32 @@ class LinuxUdpSocketTest {
         }
     }
 
+    @Test
+    void smallPacketsOfManyFlowsComeToShareFourPorts() throws IOException {
+        for (int flow = 0; flow < 8; flow++) {
+            sent.setFlow(Packets.append(sent, THREE, "packet"), flow);
+        }
+        for (int batch = 0; batch < 5000; batch++) {
+            one.send(sent, 0, 8);
+        }
+        // At another address, where nothing of the batches before can still arrive.
+        var peer = IpAddress.parse("127.0.0.4");
+        try (var receiver = new DatagramSocket(one.localAddress().getPort(), peer.toInetAddress())) {
+            receiver.setSoTimeout(10_000);
+            for (int i = 0; i < 8; i++) {
+                sent.setPeer(i, peer.high(), peer.low());
+            }
+            one.send(sent, 0, 8);
+            var ports = new HashSet<Integer>();
+            for (int i = 0; i < 8; i++) {
+                var datagram = new DatagramPacket(new byte[10], 10);
+                receiver.receive(datagram);
+                ports.add(datagram.getPort());
+            }
+            assertThat(ports).hasSize(4);
+        }
+    }
+
     /** As Linux wants ESP: a changed port is a changed mapping to it, and what comes late is lost. */
     @Test
     void datagramsForAPortOfThePeersOwnLeaveFromOnePortInTheirOrder() throws IOException {

@@ -6,9 +6,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PortSpreadTest {
+    /** Batches that are enough to begin sharing, or to end it. */
     private static final int LONG = 5000;
 
+    private static final int SMALL = 100;
+
     private final PortSpread spread = new PortSpread(64, 1);
+    private final PortSpread.Tally tally = spread.newTally();
 
     private long portsOf64Flows() {
         return IntStream.range(0, 64)
@@ -17,46 +21,102 @@ class PortSpreadTest {
                 .count();
     }
 
-    private void note(int sockets, int batches) {
+    /** Returns the bits of the flows 0 to {@code flows - 1}, which have a socket each and fill the shared ones by turns. */
+    private long bits(int flows) {
+        return IntStream.range(0, flows).mapToLong(spread::bitOf).reduce(0, (one, other) -> one | other);
+    }
+
+    private void send(PortSpread.Tally by, int flows, int batches) {
         for (int i = 0; i < batches; i++) {
-            spread.note(sockets);
+            by.sent(bits(flows), flows * SMALL);
+        }
+    }
+
+    /** Sends one batch of five flows, where sharing saves a call, in every {@code period}; the others have one flow. */
+    private void saveOneCallIn(int period) {
+        for (int i = 0; i < 2 * LONG; i++) {
+            send(tally, i % period == 0 ? 5 : 1, 1);
         }
     }
 
     @Test
-    void flowsHaveManyPorts() {
+    void flowsKeepTheirOwnPortsWhereSharingSavesNothing() {
         assertThat(portsOf64Flows()).isGreaterThan(35);
-        note(8, LONG);
+        send(tally, 4, LONG);
         assertThat(portsOf64Flows()).isGreaterThan(35);
     }
 
     @Test
     void smallPacketsOfManyFlowsShareAFewUntilThatIsOver() {
-        note(40, 100);
+        send(tally, 40, 1000);
         assertThat(portsOf64Flows()).as("a burst").isGreaterThan(35);
-        note(40, LONG);
+        send(tally, 40, LONG);
         assertThat(portsOf64Flows()).isEqualTo(4);
-        note(1, 100);
+        send(tally, 1, 1000);
         assertThat(portsOf64Flows()).as("a pause").isEqualTo(4);
-        note(1, LONG);
+        send(tally, 1, LONG);
         assertThat(portsOf64Flows()).isGreaterThan(35);
+    }
+
+    /** Requests on many connections come so: in waves, with single packets between them. */
+    @Test
+    void aFewFullBatchesAmongManyWithOnePacketAreACrowd() {
+        for (int i = 0; i < LONG / 10; i++) {
+            send(tally, 12, 1);
+            send(tally, 1, 9);
+        }
+        assertThat(spread.used()).isEqualTo(4);
+    }
+
+    @Test
+    void aLoadBetweenTheThresholdsChangesNothing() {
+        saveOneCallIn(4);
+        assertThat(spread.used()).isEqualTo(64);
+        send(tally, 40, LONG);
+        saveOneCallIn(4);
+        assertThat(spread.used()).isEqualTo(4);
+        saveOneCallIn(16);
+        assertThat(spread.used()).isEqualTo(64);
+    }
+
+    @Test
+    void acknowledgementsOfManyStreamsAreNoCrowd() {
+        for (int i = 0; i < LONG; i++) {
+            tally.received(400 << 10);
+            send(tally, 16, 1);
+        }
+        assertThat(spread.used()).isEqualTo(64);
+    }
+
+    @Test
+    void smallPacketsBesideBulkAreNoCrowd() {
+        for (int i = 0; i < LONG; i++) {
+            tally.sent(bits(16), 400 << 10);
+        }
+        assertThat(spread.used()).isEqualTo(64);
+    }
+
+    @Test
+    void workersThatDisagreeChangeNothing() {
+        PortSpread.Tally other = spread.newTally();
+        for (int i = 0; i < LONG; i++) {
+            send(tally, 40, 1);
+            send(other, 1, 1);
+            assertThat(spread.used()).isEqualTo(64);
+        }
     }
 
     @Test
     void oneSocketIsAllThereIs() {
         var single = new PortSpread(1, 1);
-        for (int i = 0; i < LONG; i++) {
-            single.note(40);
-        }
+        send(single.newTally(), 40, LONG);
         assertThat(PortSpread.socketOf(12_345, single.used())).isZero();
     }
 
     @Test
     void aCrowdKeepsTwoPortsForEachWorker() {
         var shared = new PortSpread(128, 4);
-        for (int i = 0; i < LONG; i++) {
-            shared.note(40);
-        }
+        send(shared.newTally(), 40, LONG);
         assertThat(shared.used()).isEqualTo(8);
     }
 }
