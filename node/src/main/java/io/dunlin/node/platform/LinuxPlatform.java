@@ -41,9 +41,9 @@ final class LinuxPlatform implements Platform {
         return workersFor(Runtime.getRuntime().availableProcessors());
     }
 
-    /** Returns half the cores, since the workloads' kernel work needs the others; but a single worker would leave a second core idle (docs/adr/0012). */
+    /** Returns half the cores, since the workloads' kernel work needs the others (docs/adr/0012). */
     static int workersFor(int cores) {
-        return Math.clamp(cores / 2, Math.min(cores, 2), MAX_WORKERS);
+        return Math.clamp(cores / 2, 1, MAX_WORKERS);
     }
 
     @Override

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LinuxPlatformTest {
 
     @ParameterizedTest
-    @CsvSource({"1, 1", "2, 2", "3, 2", "4, 2", "6, 3", "8, 4", "64, 4"})
+    @CsvSource({"1, 1", "2, 1", "3, 1", "4, 2", "6, 3", "8, 4", "64, 4"})
     void hasWorkersByItsCores(int cores, int workers) {
         assertThat(LinuxPlatform.workersFor(cores)).isEqualTo(workers);
     }
