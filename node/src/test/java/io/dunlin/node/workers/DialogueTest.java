@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DialogueTest {
     private final Dialogue dialogue = new Dialogue();
@@ -27,11 +28,17 @@ class DialogueTest {
         return packets;
     }
 
-    private void waitInVain() {
+    /** Looks until the worker would sleep; the next packet comes so long after the last. */
+    private void waitInVain(long gapNanos) {
         dialogue.heardNothing(now + Dialogue.PROMPT_NANOS);
         assertThat(dialogue.isOn()).isTrue();
         dialogue.heardNothing(now + Dialogue.PROMPT_NANOS + 1);
         assertThat(dialogue.isOn()).isFalse();
+        talk(1, 2, 1, gapNanos);
+    }
+
+    private void fallSilent() {
+        waitInVain(Dialogue.PATIENCE_NANOS + 1);
     }
 
     @ParameterizedTest
@@ -42,19 +49,76 @@ class DialogueTest {
     }
 
     @Test
-    void waitsInVainMakePollingRarerUntilItSucceeds() {
-        for (int expected : new int[] {16, 32, 64, 128, 256, 512, 1024, 2048, 4096, 4096}) {
+    void bulkEndsADialogueAtOnce() {
+        packetsUntilItPolls();
+        talk(1, 2, 44, 1000);
+        assertThat(dialogue.isOn()).isFalse();
+    }
+
+    @Test
+    void aPeerThatStillSleepsIsPromptEnough() {
+        talk(Dialogue.PROOF, 2, 1, 300_000);
+        assertThat(dialogue.isOn()).isTrue();
+    }
+
+    @Test
+    void dialoguesThatEndMakePollingRarerUntilItSucceeds() {
+        for (int expected : new int[] {16, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096, 4096}) {
             assertThat(packetsUntilItPolls()).isEqualTo(expected);
-            waitInVain();
+            fallSilent();
         }
         talk(4096 + Dialogue.SUCCESS, 2, 1, 1000);
-        waitInVain();
-        assertThat(packetsUntilItPolls()).isEqualTo(2 * Dialogue.LEAST_PROOF);
+        fallSilent();
+        assertThat(packetsUntilItPolls()).isEqualTo(16);
+    }
+
+    @Test
+    void latePacketsEndADialogueOnlyWhenTheyHaveUsedUpItsPatience() {
+        packetsUntilItPolls();
+        for (int i = 0; i < 20; i++) {
+            waitInVain(Dialogue.PATIENCE_NANOS / 20);
+            talk(Dialogue.SUCCESS - 1, 2, 1, 1000);
+        }
+        waitInVain(Dialogue.PATIENCE_NANOS / 20);
+        assertThat(dialogue.isOn()).isFalse();
+    }
+
+    @Test
+    void successRenewsThePatience() {
+        packetsUntilItPolls();
+        for (int i = 0; i < 10; i++) {
+            waitInVain(Dialogue.PATIENCE_NANOS);
+            assertThat(dialogue.isOn()).isTrue();
+            talk(Dialogue.SUCCESS, 2, 1, 1000);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLookThatLostTheProcessorBeginsALongPause(boolean hasFound) {
+        packetsUntilItPolls();
+        now += Dialogue.LONGEST_LOOK_NANOS + 1;
+        if (!hasFound) {
+            dialogue.heardNothing(now);
+        }
+        talk(1, 2, 1, 0);
+        assertThat(packetsUntilItPolls()).isEqualTo(1024);
+    }
+
+    @Test
+    void aPauseEndsThoughSomeOfItsPacketsAreLate() {
+        packetsUntilItPolls();
+        talk(1, 2, 1, Dialogue.LONGEST_LOOK_NANOS + 1);
+        for (int i = 0; i < 20; i++) {
+            talk(50, 2, 1, 1000);
+            talk(1, 2, 1, Dialogue.PROMPT_NANOS + 1);
+        }
+        assertThat(packetsUntilItPolls()).isEqualTo(24);
     }
 
     @Test
     void pollingEndsAlsoWhereTheClockStandsStill() {
-        assertThat(packetsUntilItPolls()).isEqualTo(Dialogue.LEAST_PROOF);
+        assertThat(packetsUntilItPolls()).isEqualTo(Dialogue.PROOF);
         for (int i = 0; i < Dialogue.MOST_LOOKS; i++) {
             dialogue.heardNothing(now);
         }
