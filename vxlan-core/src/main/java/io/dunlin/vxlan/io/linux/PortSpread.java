@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Chooses the source port, that is the sending socket, of each flow. Flows are spread over all ports, as routers and receivers want it, unless the traffic is a crowd: mostly small
  * packets of many flows. Datagrams of one port can leave as one message, and each port takes a call of its own: with 64 ports such a packet costs 2.5 µs, with four 0.5. A crowd
- * therefore shares a few ports. A flow changes its port only when that begins or ends (docs/adr/0026).
+ * therefore shares a few ports, or one. A flow changes its port only when that begins or ends (docs/adr/0026).
  *
  * <p>All workers of a node share one: see {@link SendingSockets}. Each has a {@link Tally}, which votes.
  */
@@ -37,7 +37,9 @@ final class PortSpread {
      */
     PortSpread(int ports, int workers) {
         this.ports = ports;
-        this.portsOfACrowd = Math.min(ports, Math.max(SHARED_PORTS, Integer.highestOneBit(2 * workers)));
+        // What one worker sends, one worker takes. Several need more ports than they are, as the peer hashes them.
+        int shared = workers == 1 ? 1 : Math.max(SHARED_PORTS, Integer.highestOneBit(2 * workers));
+        this.portsOfACrowd = Math.min(ports, shared);
         this.used = ports;
     }
 

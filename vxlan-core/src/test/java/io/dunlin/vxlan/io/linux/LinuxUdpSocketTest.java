@@ -235,7 +235,7 @@ class LinuxUdpSocketTest {
     }
 
     @Test
-    void smallPacketsOfManyFlowsComeToShareFourPorts() throws IOException {
+    void smallPacketsOfManyFlowsComeToShareAPort() throws IOException {
         for (int flow = 0; flow < 8; flow++) {
             sent.setFlow(Packets.append(sent, THREE, "packet"), flow);
         }
@@ -256,7 +256,7 @@ class LinuxUdpSocketTest {
                 receiver.receive(datagram);
                 ports.add(datagram.getPort());
             }
-            assertThat(ports).hasSize(4);
+            assertThat(ports).hasSize(1);
         }
     }
 

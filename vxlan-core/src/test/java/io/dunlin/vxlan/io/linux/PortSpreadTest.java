@@ -11,7 +11,7 @@ class PortSpreadTest {
 
     private static final int SMALL = 100;
 
-    private final PortSpread spread = new PortSpread(64, 1);
+    private final PortSpread spread = new PortSpread(64, 2);
     private final PortSpread.Tally tally = spread.newTally();
 
     private long portsOf64Flows() {
@@ -111,6 +111,18 @@ class PortSpreadTest {
         var single = new PortSpread(1, 1);
         send(single.newTally(), 40, LONG);
         assertThat(PortSpread.socketOf(12_345, single.used())).isZero();
+    }
+
+    @Test
+    void theCrowdOfASingleWorkerSharesOnePortAndItsBulkNone() {
+        var single = new PortSpread(64, 1);
+        PortSpread.Tally own = single.newTally();
+        send(own, 4, LONG);
+        assertThat(single.used()).isOne();
+        for (int i = 0; i < LONG; i++) {
+            own.sent(bits(4), 400 << 10);
+        }
+        assertThat(single.used()).isEqualTo(64);
     }
 
     @Test
