@@ -237,7 +237,8 @@ class LinuxUdpSocketTest {
     @Test
     void smallPacketsOfManyFlowsComeToShareAPort() throws IOException {
         for (int flow = 0; flow < 8; flow++) {
-            sent.setFlow(Packets.append(sent, THREE, "packet"), flow);
+            // To a port that is open, or the kernel would answer each with an ICMP error (docs/adr/0009).
+            sent.setFlow(Packets.append(sent, TWO, "packet"), flow);
         }
         for (int batch = 0; batch < 5000; batch++) {
             one.send(sent, 0, 8);
