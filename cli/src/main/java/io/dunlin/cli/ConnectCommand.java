@@ -36,7 +36,7 @@ final class ConnectCommand implements Callable<Integer> {
     private static final int MOST_NEWS = 8;
 
     @Mixin
-    private final WayOptions way = new WayOptions();
+    private WayOptions way = new WayOptions();
 
     @Parameters(
             index = "0",

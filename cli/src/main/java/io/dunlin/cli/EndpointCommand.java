@@ -73,7 +73,7 @@ final class EndpointCommand extends CommandGroup {
                 names = "--ip",
                 paramLabel = "ADDRESS",
                 description = "Its address; a second one of the other IP version. Default: one of each subnet.")
-        private final List<String> addresses = new ArrayList<>();
+        private List<String> addresses = new ArrayList<>();
 
         @Option(
                 names = "--netns",
@@ -97,7 +97,7 @@ final class EndpointCommand extends CommandGroup {
                 names = "--route",
                 paramLabel = "CIDR",
                 description = "A further destination that is reached through the interface; may be repeated.")
-        private final List<String> routes = new ArrayList<>();
+        private List<String> routes = new ArrayList<>();
 
         @Option(
                 names = "--gateway",

@@ -34,16 +34,16 @@ final class ExecCommand implements Callable<Integer> {
     private static final Path NAMESPACES = Path.of("/run/netns"); // ip-netns(8)
 
     @Mixin
-    private final NodeChoice choice = new NodeChoice();
+    private NodeChoice choice = new NodeChoice();
 
     @Mixin
-    private final NetworkOption network = new NetworkOption();
+    private NetworkOption network = new NetworkOption();
 
     @Option(names = "--gateway", description = "The program reaches addresses beyond the overlay through the node.")
     private boolean hasGateway;
 
     @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The program and its arguments, after --.")
-    private final List<String> command = new ArrayList<>();
+    private List<String> command = new ArrayList<>();
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it

@@ -82,7 +82,7 @@ final class GossipCommand implements Callable<Integer> {
     private List<String> join = List.of();
 
     @Mixin
-    private final GossipOptions alike = new GossipOptions();
+    private GossipOptions alike = new GossipOptions();
 
     @Option(
             names = "--meta",

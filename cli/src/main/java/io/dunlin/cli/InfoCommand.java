@@ -43,7 +43,7 @@ final class InfoCommand implements Callable<Integer> {
     private static final int CAP_SYS_ADMIN = 21;
 
     @Mixin
-    private final FormatOption format = new FormatOption();
+    private FormatOption format = new FormatOption();
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it

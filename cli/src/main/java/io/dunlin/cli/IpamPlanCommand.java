@@ -44,7 +44,7 @@ final class IpamPlanCommand implements Callable<Integer> {
     private static final int MAX_TAKE = 1_000_000;
 
     @Mixin
-    private final PoolOptions pools = new PoolOptions();
+    private PoolOptions pools = new PoolOptions();
 
     @Option(
             names = "--exclude",

@@ -33,7 +33,7 @@ final class JoinOptions {
     private @Nullable String dataPath;
 
     @Mixin
-    private final GossipOptions gossip = new GossipOptions();
+    private GossipOptions gossip = new GossipOptions();
 
     /**
      * Whether the command is to be a node.

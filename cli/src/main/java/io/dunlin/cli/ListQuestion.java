@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 /** A command that lists what a running node knows, with the flags of Docker's {@code ls}. */
 abstract class ListQuestion extends Question {
     @Mixin
-    private final FormatOption format = new FormatOption();
+    private FormatOption format = new FormatOption();
 
     @Option(
             names = {"-q", "--quiet"},

@@ -75,7 +75,7 @@ final class NetworkCommand extends CommandGroup {
                 names = "--subnet",
                 paramLabel = "CIDR",
                 description = "Its addresses; a second one of the other IP version.")
-        private final List<String> subnets = new ArrayList<>();
+        private List<String> subnets = new ArrayList<>();
 
         @Option(names = "--vni", paramLabel = "N", description = "Its VXLAN network identifier, 1 to 16777215.")
         private @Nullable Integer vni;
@@ -86,7 +86,7 @@ final class NetworkCommand extends CommandGroup {
                 description = "encrypted: its packets cross the underlay encrypted, and in no other way."
                         + " gateway: its endpoints on the node reach the outside through it, unless they have a default route."
                         + " com.docker.network.driver.mtu=N: the underlay's MTU, in a swarm.")
-        private final List<String> options = new ArrayList<>();
+        private List<String> options = new ArrayList<>();
 
         @Option(names = "--internal", description = "Names from beyond the network are left unanswered.")
         private boolean isInternal;
@@ -106,19 +106,19 @@ final class NetworkCommand extends CommandGroup {
         private boolean isIngress;
 
         @Option(names = "--gateway", paramLabel = "ADDRESS", description = "In a swarm: the first address of a subnet.")
-        private final List<String> gateways = new ArrayList<>();
+        private List<String> gateways = new ArrayList<>();
 
         @Option(
                 names = "--ip-range",
                 paramLabel = "CIDR",
                 description = "In a swarm: the part of a subnet that endpoints get addresses of.")
-        private final List<String> ranges = new ArrayList<>();
+        private List<String> ranges = new ArrayList<>();
 
         @Option(
                 names = "--label",
                 paramLabel = "KEY=VALUE",
                 description = "In a swarm: for people and scripts; may be repeated.")
-        private final Map<String, String> labels = new LinkedHashMap<>();
+        private Map<String, String> labels = new LinkedHashMap<>();
 
         @Option(
                 names = {"-d", "--driver"},
@@ -209,7 +209,7 @@ final class NetworkCommand extends CommandGroup {
             footer = {"  overlay-node network inspect backend", "  overlay-node network inspect backend --json"})
     static final class Inspect extends Question {
         @Mixin
-        private final FormatOption format = new FormatOption();
+        private FormatOption format = new FormatOption();
 
         @Parameters(paramLabel = "NETWORK", description = "The network's name, or its id in a swarm.")
         @SuppressWarnings("NullAway.Init") // picocli sets it

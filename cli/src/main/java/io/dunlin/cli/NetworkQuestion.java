@@ -6,7 +6,7 @@ import picocli.CommandLine.Mixin;
 /** A question to a running node about something in one of its networks. */
 abstract class NetworkQuestion extends Question {
     @Mixin
-    private final NetworkOption network = new NetworkOption();
+    private NetworkOption network = new NetworkOption();
 
     final @Nullable String network() {
         return network.given();

@@ -52,7 +52,7 @@ final class NodeCommand extends CommandGroup {
     /** A command about one or several nodes, which it asks about one after the other. */
     abstract static class OfNodes extends Question {
         @Parameters(paramLabel = "NODE", arity = "1..*", description = "Names or ids of nodes, or self.")
-        private final List<String> nodes = new ArrayList<>();
+        private List<String> nodes = new ArrayList<>();
 
         abstract ObjectNode about(String node);
 
@@ -78,7 +78,7 @@ final class NodeCommand extends CommandGroup {
             footer = {"  overlay-node node inspect self", "  overlay-node node inspect host2 --json"})
     static final class Inspect extends OfNodes {
         @Mixin
-        private final FormatOption format = new FormatOption();
+        private FormatOption format = new FormatOption();
 
         @Override
         FormatOption format() {
@@ -144,10 +144,10 @@ final class NodeCommand extends CommandGroup {
         private @Nullable String role;
 
         @Option(names = "--label-add", paramLabel = "KEY=VALUE", description = "A label that it gets; may be repeated.")
-        private final Map<String, String> labels = new LinkedHashMap<>();
+        private Map<String, String> labels = new LinkedHashMap<>();
 
         @Option(names = "--label-rm", paramLabel = "KEY", description = "A label that it loses; may be repeated.")
-        private final List<String> without = new ArrayList<>();
+        private List<String> without = new ArrayList<>();
 
         @Override
         ObjectNode about(String node) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 /** A command that asks a running node one thing, and prints the answer for people or for scripts. */
 abstract class Question implements Callable<Integer> {
     @Mixin
-    private final NodeChoice choice = new NodeChoice();
+    private NodeChoice choice = new NodeChoice();
 
     @Option(names = "--json", description = "Print JSON: the same, for scripts.")
     private boolean json;

@@ -98,7 +98,7 @@ final class RunCommand implements Callable<Integer> {
     private @Nullable Path state;
 
     @Mixin
-    private final PoolOptions pools = new PoolOptions();
+    private PoolOptions pools = new PoolOptions();
 
     @Option(
             names = "--dns",
@@ -118,7 +118,7 @@ final class RunCommand implements Callable<Integer> {
     private @Nullable Path docker;
 
     @Mixin
-    private final LogOptions log = new LogOptions();
+    private LogOptions log = new LogOptions();
 
     @Option(
             names = "--metrics",

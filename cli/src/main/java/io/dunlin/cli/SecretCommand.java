@@ -95,7 +95,7 @@ final class SecretCommand extends CommandGroup {
     /** A command about one or several secrets. */
     abstract static class OfSecrets extends Question {
         @Parameters(paramLabel = "SECRET", arity = "1..*", description = "Names or ids of secrets.")
-        private final List<String> secrets = new ArrayList<>();
+        private List<String> secrets = new ArrayList<>();
 
         final SecretsReply askEach(ControlClient node, String what) throws IOException {
             var all = new ArrayList<SecretsReply.Secret>();
@@ -112,7 +112,7 @@ final class SecretCommand extends CommandGroup {
             footer = {"  overlay-node secret inspect db-password --json"})
     static final class Inspect extends OfSecrets {
         @Mixin
-        private final FormatOption format = new FormatOption();
+        private FormatOption format = new FormatOption();
 
         @Override
         FormatOption format() {

@@ -85,32 +85,32 @@ final class ServiceCommand extends CommandGroup {
                 description =
                         "Its name: letters, digits, dots, underscores and hyphens. After --name: the image that it runs, with arguments after --."
                                 + " A program with its arguments stands after -- alone.")
-        private final List<String> words = new ArrayList<>();
+        private List<String> words = new ArrayList<>();
 
         @Option(names = "--name", paramLabel = "SERVICE", description = "The name of a service that runs something.")
         private @Nullable String name;
 
         @Mixin
-        private final TaskOptions tasks = new TaskOptions();
+        private TaskOptions tasks = new TaskOptions();
 
         @Option(
                 names = {"--env", "-e"},
                 paramLabel = "NAME=VALUE",
                 description = "A variable for its tasks; several times for several.")
-        private final List<String> environment = new ArrayList<>();
+        private List<String> environment = new ArrayList<>();
 
         @Option(
                 names = "--mount",
                 paramLabel = "/HOST:/INSIDE[:ro]",
                 description = "A directory of the hosts that an image sees; several times for several.")
-        private final List<String> mounts = new ArrayList<>();
+        private List<String> mounts = new ArrayList<>();
 
         @Option(
                 names = "--secret",
                 paramLabel = "SECRET",
                 description =
                         "A secret that its tasks find in /run/secrets: NAME, or source=NAME,target=FILE,uid=0,gid=0,mode=0400; several times for several.")
-        private final List<String> secrets = new ArrayList<>();
+        private List<String> secrets = new ArrayList<>();
 
         @Option(
                 names = "--constraint",
@@ -118,13 +118,13 @@ final class ServiceCommand extends CommandGroup {
                 description =
                         "Nodes that its tasks run on: node.role==worker, node.hostname!=host1, node.labels.zone==a;"
                                 + " several times for several.")
-        private final List<String> constraints = new ArrayList<>();
+        private List<String> constraints = new ArrayList<>();
 
         @Option(
                 names = "--placement-pref",
                 paramLabel = "spread=KEY",
                 description = "Spread tasks over the values of this first: spread=node.labels.zone.")
-        private final List<String> preferences = new ArrayList<>();
+        private List<String> preferences = new ArrayList<>();
 
         @Spec
         @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -135,7 +135,7 @@ final class ServiceCommand extends CommandGroup {
                 paramLabel = "PORT[:TARGET][/udp]",
                 description =
                         "A port it offers, and the one backends listen on; several times for several. Default: all.")
-        private final List<String> ports = new ArrayList<>();
+        private List<String> ports = new ArrayList<>();
 
         @Option(
                 names = {"-p", "--publish"},
@@ -143,13 +143,13 @@ final class ServiceCommand extends CommandGroup {
                 description = "A port of the hosts that leads to one it offers: 8080:80, 192.0.2.1:8080:80, or"
                         + " published=8080,target=80,protocol=tcp,mode=ingress; several times for several."
                         + " In a swarm all nodes have it, else the one that is asked.")
-        private final List<String> published = new ArrayList<>();
+        private List<String> published = new ArrayList<>();
 
         @Option(
                 names = "--vip",
                 paramLabel = "ADDRESS",
                 description = "Its virtual IP; a second one of the other IP version. Default: one of each subnet.")
-        private final List<String> vips = new ArrayList<>();
+        private List<String> vips = new ArrayList<>();
 
         @Option(
                 names = "--endpoint-mode",
@@ -291,7 +291,7 @@ final class ServiceCommand extends CommandGroup {
             footer = {"  overlay-node service inspect web", "  overlay-node service inspect web --json"})
     static final class Inspect extends OfService {
         @Mixin
-        private final FormatOption format = new FormatOption();
+        private FormatOption format = new FormatOption();
 
         @Override
         FormatOption format() {

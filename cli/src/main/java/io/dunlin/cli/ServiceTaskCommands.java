@@ -27,7 +27,7 @@ final class ServiceTaskCommands {
             footer = {"  overlay-node service ps web", "  overlay-node service tasks web --json"})
     static final class Ps extends ServiceCommand.OfService {
         @Mixin
-        private final FormatOption format = new FormatOption();
+        private FormatOption format = new FormatOption();
 
         @Override
         FormatOption format() {
@@ -50,7 +50,7 @@ final class ServiceTaskCommands {
         private static final Pattern FORM = Pattern.compile("([^=]+)=(\\d{1,9})");
 
         @Parameters(arity = "1..*", paramLabel = "SERVICE=COUNT", description = "How many tasks each is to have.")
-        private final List<String> given = new ArrayList<>();
+        private List<String> given = new ArrayList<>();
 
         private final Map<String, Integer> counts = new LinkedHashMap<>();
 

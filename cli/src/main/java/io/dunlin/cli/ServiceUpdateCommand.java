@@ -36,17 +36,17 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
             description =
                     "One more port, as for \"service create --publish\"; several times for several. It takes the place of"
                             + " what was published there.")
-    private final List<String> added = new ArrayList<>();
+    private List<String> added = new ArrayList<>();
 
     @Option(
             names = "--publish-rm",
             paramLabel = "TARGET",
             description =
                     "The service's port that no port of the hosts is to lead to: 80, 53/udp, or 8080:80 for one of several.")
-    private final List<String> removed = new ArrayList<>();
+    private List<String> removed = new ArrayList<>();
 
     @Mixin
-    private final TaskOptions tasks = new TaskOptions();
+    private TaskOptions tasks = new TaskOptions();
 
     @Option(names = "--image", paramLabel = "IMAGE", description = "The image that it runs from now on.")
     private @Nullable String image;
@@ -70,10 +70,10 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
     private @Nullable String arguments;
 
     @Option(names = "--env-add", paramLabel = "NAME=VALUE", description = "A variable that its tasks get.")
-    private final List<String> environment = new ArrayList<>();
+    private List<String> environment = new ArrayList<>();
 
     @Option(names = "--env-rm", paramLabel = "NAME", description = "A variable that they lose.")
-    private final List<String> withoutEnvironment = new ArrayList<>();
+    private List<String> withoutEnvironment = new ArrayList<>();
 
     @Option(
             names = "--force",
@@ -84,25 +84,25 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
             names = "--mount-add",
             paramLabel = "/HOST:/INSIDE[:ro]",
             description = "A directory of the hosts that its image sees.")
-    private final List<String> mounts = new ArrayList<>();
+    private List<String> mounts = new ArrayList<>();
 
     @Option(names = "--mount-rm", paramLabel = "/INSIDE", description = "A path where it is to see none.")
-    private final List<String> withoutMounts = new ArrayList<>();
+    private List<String> withoutMounts = new ArrayList<>();
 
     @Option(
             names = "--secret-add",
             paramLabel = "SECRET",
             description = "A secret that its tasks get, as for \"service create --secret\".")
-    private final List<String> secrets = new ArrayList<>();
+    private List<String> secrets = new ArrayList<>();
 
     @Option(names = "--secret-rm", paramLabel = "NAME", description = "A secret that they lose.")
-    private final List<String> withoutSecrets = new ArrayList<>();
+    private List<String> withoutSecrets = new ArrayList<>();
 
     @Option(names = "--constraint-add", paramLabel = "CONDITION", description = "Nodes that its tasks run on.")
-    private final List<String> constraints = new ArrayList<>();
+    private List<String> constraints = new ArrayList<>();
 
     @Option(names = "--constraint-rm", paramLabel = "CONDITION", description = "A condition that no longer holds.")
-    private final List<String> withoutConstraints = new ArrayList<>();
+    private List<String> withoutConstraints = new ArrayList<>();
 
     @SuppressWarnings("NullAway.Init") // check() sets it
     private ObjectNode running;

@@ -67,13 +67,13 @@ final class SwarmCommand extends CommandGroup {
             })
     static final class Init extends Question {
         @Mixin
-        private final AddressOptions addresses = new AddressOptions();
+        private AddressOptions addresses = new AddressOptions();
 
         @Option(
                 names = "--default-addr-pool",
                 paramLabel = "CIDR",
                 description = "A range that networks get their subnets from; may be repeated. Default: 10.0.0.0/8.")
-        private final List<String> pools = new ArrayList<>();
+        private List<String> pools = new ArrayList<>();
 
         @Option(
                 names = "--default-addr-pool-mask-length",
@@ -128,13 +128,13 @@ final class SwarmCommand extends CommandGroup {
         private @Nullable Path tokenFile;
 
         @Mixin
-        private final AddressOptions addresses = new AddressOptions();
+        private AddressOptions addresses = new AddressOptions();
 
         @Parameters(
                 paramLabel = "MANAGER[:PORT]",
                 arity = "1..*",
                 description = "Where a manager is reached; of several one has to answer.")
-        private final List<String> managers = new ArrayList<>();
+        private List<String> managers = new ArrayList<>();
 
         private String text = "";
 
@@ -227,7 +227,7 @@ final class SwarmCommand extends CommandGroup {
             footer = {"  overlay-node swarm restore --advertise-addr eth0 /var/backups/swarm.backup"})
     static final class Restore extends Question {
         @Mixin
-        private final AddressOptions addresses = new AddressOptions();
+        private AddressOptions addresses = new AddressOptions();
 
         @Parameters(paramLabel = "FILE", description = "What \"swarm backup\" wrote.")
         @SuppressWarnings("NullAway.Init") // picocli sets it

@@ -24,7 +24,7 @@ final class TraceCommand implements Callable<Integer> {
     private static final int MOST_PACKETS = 10_000;
 
     @Mixin
-    private final NodeChoice choice = new NodeChoice();
+    private NodeChoice choice = new NodeChoice();
 
     @Option(
             names = "--packets",

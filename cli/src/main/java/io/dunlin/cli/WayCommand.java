@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /** A command that has a node lead connections from its host into a network, until Ctrl-C. */
 abstract class WayCommand {
     @Mixin
-    private final WayOptions way = new WayOptions();
+    private WayOptions way = new WayOptions();
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it

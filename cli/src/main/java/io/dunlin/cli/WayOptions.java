@@ -17,13 +17,13 @@ import picocli.CommandLine.Mixin;
 /** Which node leads connections from this host into a network: one that runs here, or with {@code --join} the command itself. */
 final class WayOptions {
     @Mixin
-    private final NodeChoice choice = new NodeChoice();
+    private NodeChoice choice = new NodeChoice();
 
     @Mixin
-    private final NetworkOption network = new NetworkOption();
+    private NetworkOption network = new NetworkOption();
 
     @Mixin
-    private final JoinOptions join = new JoinOptions();
+    private JoinOptions join = new JoinOptions();
 
     /** A node that runs here, and is asked. */
     private record Asked(ControlClient client, @Nullable String network) implements LeadingNode {
