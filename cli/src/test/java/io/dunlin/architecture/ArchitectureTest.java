@@ -46,7 +46,7 @@ class ArchitectureTest {
             Map.entry("host", Set.of()),
             Map.entry("keys", Set.of("workers")),
             Map.entry("local", Set.of()),
-            Map.entry("managers", Set.of("addresses")),
+            Map.entry("managers", Set.of("addresses", "peers", "records")),
             Map.entry("mesh", Set.of("host")),
             Map.entry("names", Set.of()),
             Map.entry("path", Set.of("names")),

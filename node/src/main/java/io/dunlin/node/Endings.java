@@ -16,6 +16,8 @@ final class Endings {
         /** What it finds is told by gossip. */
         HEALTH,
         GOSSIP,
+        /** It checks what gossip delivers. */
+        ALLOCATION_CHECK,
         /** They are of use to workloads and their clients alone. */
         HOST_SOCKETS,
         /** Before the workers, whose tasks take the answers of upstream servers. */

@@ -9,6 +9,7 @@ import io.dunlin.node.addresses.AddressCluster;
 import io.dunlin.node.addresses.GossipedAddresses;
 import io.dunlin.node.addresses.MemberAddresses;
 import io.dunlin.node.keys.ClusterKeys;
+import io.dunlin.node.managers.CheckedGossip;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.OpenGossip;
@@ -67,7 +68,8 @@ final class NodeCluster {
         var self = new NodeRecord(
                 config.port(), List.of(context.reachedAt()), context.prober().discriminator());
         GossipConfig reachable = reachable(gossip);
-        ClusterMember member = ClusterMember.start(context.platform()::startGossip, reachable, self, learn, this::hear);
+        ClusterMember member =
+                ClusterMember.start(context.platform()::startGossip, reachable, self, checked(learn), this::hear);
         endings.add(Endings.Part.GOSSIP, member::close);
         context.join(member);
         OpenGossip.risk(reachable).ifPresent(risk -> LOG.warn("node {}: {}", config.name(), risk));
@@ -76,6 +78,23 @@ final class NodeCluster {
             startKeys(config, member);
         }
         context.prober().start(new ProbedNode(context, member), gossip.profile().probeInterval());
+    }
+
+    /** In a swarm, the node learns only those rows that agree with the managers' allocations. */
+    private Consumer<List<ClusterMember.News>> checked(Consumer<List<ClusterMember.News>> learn) {
+        if (managers == null) {
+            return learn;
+        }
+        CheckedGossip checked = CheckedGossip.start(
+                context.name(), managers, learn, this::refuse, context.nanoClock(), context.errors());
+        endings.add(Endings.Part.ALLOCATION_CHECK, checked::stop);
+        return checked::learn;
+    }
+
+    private void refuse(String owner, String why) {
+        synchronized (context.lock()) {
+            context.peers().refuseUnallocated(owner, why);
+        }
     }
 
     /** Others reach it where they reach the data path, unless it says otherwise. */

@@ -6,6 +6,7 @@ import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.Role;
@@ -42,6 +43,7 @@ public final class MemoryManagers {
     private final ClusterState state = ClusterState.empty(); // all under this
     private final Map<String, MemoryPart> parts = new LinkedHashMap<>();
     private final List<byte[]> gossipKeys = new ArrayList<>();
+    private final AllocationCache allocations = new AllocationCache();
     private long index;
 
     /**
@@ -113,14 +115,23 @@ public final class MemoryManagers {
             if (state.removals() > removals) {
                 addKey();
             }
-            parts.values().stream().filter(part -> concerned.test(part.node())).forEach(this::tell);
+            parts.values().stream()
+                    .filter(part -> concerned.test(part.node()) || hasStaleAllocations(part))
+                    .forEach(this::tell);
         }
         return outcome;
     }
 
+    private boolean hasStaleAllocations(MemoryPart part) {
+        return part.news()
+                .filter(news -> !news.allocations().equals(allocations.of(state, news.view())))
+                .isPresent();
+    }
+
     /** Tells a node what it has to know now, unless it is cut off. */
     synchronized void tell(MemoryPart part) {
-        part.hear(new News(index, Views.of(state, part.node()), gossipKeys));
+        NodeView view = Views.of(state, part.node());
+        part.hear(new News(index, view, gossipKeys).with(allocations.of(state, view)));
     }
 
     synchronized <T> T read(Function<ClusterState, T> question) {

@@ -2,19 +2,48 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.manager.NetworkAllocations.Digest;
+import io.dunlin.cluster.manager.NetworkAllocations.Shard;
 import io.dunlin.cluster.state.NodeView;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
-/** What a node has heard from managers. No record, as its text would have the keys. */
+/**
+ * What a node has received from the managers. This is no record, because a record's text would show the keys.
+ *
+ * <pre>
+ * index (8) │ view │ gossip keys │ optional: allocations
+ * </pre>
+ *
+ * <p>Nodes of version 0.2.0 expect the end after the keys, so only nodes that ask for allocations get them. An update
+ * with allocations leaves out the view and the shards that the node has already.
+ */
 public final class News {
+    private static final int VIEW_DIGEST_BYTES = 32;
+
     private final long index;
     private final NodeView view;
     private final List<byte[]> gossipKeys;
+    private final Optional<List<NetworkAllocations>> allocations;
 
     News(long index, NodeView view, List<byte[]> gossipKeys) {
+        this(index, view, gossipKeys, Optional.empty());
+    }
+
+    private News(long index, NodeView view, List<byte[]> gossipKeys, Optional<List<NetworkAllocations>> allocations) {
         this.index = index;
         this.view = view;
         this.gossipKeys = List.copyOf(gossipKeys);
+        this.allocations = allocations;
+    }
+
+    News with(Optional<List<NetworkAllocations>> others) {
+        return new News(index, view, gossipKeys, others);
     }
 
     /** The index in the managers' log up to which this is what was decided. */
@@ -31,23 +60,85 @@ public final class News {
         return gossipKeys.stream().map(byte[]::clone).toList();
     }
 
-    byte[] toBytes() {
-        return new ByteWriter()
-                .number(index)
-                .raw(view.toBytes())
-                .all(gossipKeys, ByteWriter::raw)
-                .toBytes();
+    /** Returns the allocations of each network in the view; empty while the swarm has a manager of version 0.2.0. */
+    public Optional<List<NetworkAllocations>> allocations() {
+        return allocations;
+    }
+
+    /** Identifies the content, so that a manager can tell whether the node is up to date, and what it lacks. */
+    byte[] digest() {
+        return digest(view, allocations);
     }
 
     /**
-     * Reads what {@link #toBytes} gave.
+     * Returns the view's digest, followed by those of the shards. A manager of version 0.2.0 never finds the longer
+     * form equal to its own, and answers at once without allocations. So a node cannot keep a list that nobody updates.
+     */
+    static byte[] digest(NodeView view, Optional<List<NetworkAllocations>> allocations) {
+        var out = new ByteWriter().bytes(view.digest());
+        allocations.ifPresent(
+                all -> out.all(shards(all).stream().map(Shard::digest).toList(), Digest::write));
+        return out.toBytes();
+    }
+
+    private static List<Shard> shards(List<NetworkAllocations> all) {
+        return all.stream().flatMap(network -> network.shards().stream()).toList();
+    }
+
+    /** Returns the complete form, which a node stores. */
+    byte[] toBytes() {
+        return toBytes(new byte[0]);
+    }
+
+    /**
+     * Returns the update for a node.
      *
-     * @throws io.dunlin.cluster.bytes.MalformedBytes if these are no news, or those of a later version
+     * @param known the {@link #digest()} of what the node has; empty if it has nothing
+     * @throws MalformedBytes if that is no digest
+     */
+    byte[] toBytes(byte[] known) {
+        boolean isDelta = allocations.isPresent() && known.length > VIEW_DIGEST_BYTES;
+        boolean hasView = isDelta && Arrays.equals(view.digest(), Arrays.copyOf(known, VIEW_DIGEST_BYTES));
+        Set<Digest> hasShards = isDelta
+                ? Set.copyOf(
+                        new ByteReader(Arrays.copyOfRange(known, VIEW_DIGEST_BYTES, known.length)).all(Digest::read))
+                : Set.of();
+        var out = new ByteWriter()
+                .number(index)
+                .raw(hasView ? new byte[0] : view.toBytes())
+                .all(gossipKeys, ByteWriter::raw);
+        allocations.ifPresent(all -> out.all(all, (each, network) -> network.write(each, hasShards)));
+        return out.toBytes();
+    }
+
+    /**
+     * Reads what {@link #toBytes()} gave.
+     *
+     * @throws MalformedBytes if these are no news, or those of a later version
      */
     static News read(byte[] bytes) {
-        var in = new ByteReader(bytes);
-        var news = new News(in.number(), NodeView.read(in.raw()), in.all(ByteReader::raw));
+        return read(bytes, Optional.empty());
+    }
+
+    /**
+     * Applies an update.
+     *
+     * @param before the news whose digest the update was made for
+     * @throws MalformedBytes if this is no update of them, or one of a later version
+     */
+    static News read(byte[] update, Optional<News> before) {
+        var in = new ByteReader(update);
+        long index = in.number();
+        byte[] viewBytes = in.raw();
+        NodeView view = viewBytes.length == 0 && before.isPresent() ? before.get().view : NodeView.read(viewBytes);
+        List<byte[]> keys = in.all(ByteReader::raw);
+        if (in.isAtEnd()) {
+            return new News(index, view, keys);
+        }
+        Map<Digest, Shard> known = new HashMap<>();
+        before.flatMap(News::allocations).ifPresent(all -> shards(all).forEach(one -> known.put(one.digest(), one)));
+        List<NetworkAllocations> allocations = in.all(each -> NetworkAllocations.read(each, known));
         in.end();
-        return news;
+        return new News(index, view, keys, Optional.of(allocations));
     }
 }

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -26,7 +27,19 @@ final class Watches {
     /** How often each node has asked. */
     private final Map<String, Long> asked = new HashMap<>();
 
-    private record Watch(NodeView known, CompletableFuture<News> answer) {}
+    /**
+     * The views of nodes that were answered only because another node's allocations changed. They ask again at once, and
+     * deriving all their views again would cost time in proportion to nodes times endpoints.
+     */
+    private final Map<String, NodeView> unchangedViews = new HashMap<>();
+
+    private final AllocationCache cache = new AllocationCache();
+
+    private record Watch(
+            NodeView known,
+            boolean wantsAllocations,
+            Optional<List<NetworkAllocations>> allocations,
+            CompletableFuture<News> answer) {}
 
     /** @param news what a node is told beside its view */
     Watches(Function<NodeView, News> news) {
@@ -36,23 +49,31 @@ final class Watches {
     /**
      * What a node has to know, as soon as that is not what it knows. Fails for a node that this manager has not heard of: one that has just joined asks another manager, or later.
      *
-     * @param known {@linkplain NodeView#digest digest} of what it has; empty: nothing
+     * @param known {@linkplain News#digest() digest} of what it has; empty: nothing
+     * @param wantsAllocations whether the node's version can read allocations
      */
-    CompletableFuture<News> next(ClusterState state, String node, byte[] known) {
+    CompletableFuture<News> next(ClusterState state, String node, byte[] known, boolean wantsAllocations) {
         asked.merge(node, 1L, Long::sum);
         if (state.node(node).isEmpty()) {
             return CompletableFuture.failedFuture(new IOException("this manager does not know node " + node));
         }
-        NodeView now = Views.of(state, node);
-        if (!Arrays.equals(known, now.digest())) {
-            return CompletableFuture.completedFuture(news.apply(now));
+        NodeView unchanged = unchangedViews.remove(node);
+        NodeView now = unchanged != null ? unchanged : Views.of(state, node);
+        Optional<List<NetworkAllocations>> allocations = wantsAllocations ? cache.of(state, now) : Optional.empty();
+        if (!Arrays.equals(known, News.digest(now, allocations))) {
+            return CompletableFuture.completedFuture(news.apply(now).with(allocations));
         }
-        var watch = new Watch(now, new CompletableFuture<>());
+        var watch = new Watch(now, wantsAllocations, allocations, new CompletableFuture<>());
         Watch before = waiting.put(node, watch);
         if (before != null) {
             before.answer().cancel(false); // it asks again, as its connection broke
         }
         return watch.answer();
+    }
+
+    /** The same for a node of version 0.2.0, which cannot read allocations. */
+    CompletableFuture<News> next(ClusterState state, String node, byte[] known) {
+        return next(state, node, known, false);
     }
 
     /** Keeps a question for a node that waits here, and answers the node at once. */
@@ -81,23 +102,30 @@ final class Watches {
         for (String node : nodes) {
             Watch watch = waiting.remove(node);
             if (watch != null) {
-                watch.answer().complete(news.apply(watch.known()));
+                watch.answer().complete(news.apply(watch.known()).with(watch.allocations()));
             }
         }
     }
 
     /** Something has changed for these nodes, or may have. */
     void changed(ClusterState state, Predicate<String> concerned) {
+        unchangedViews.keySet().removeIf(concerned);
         waiting.entrySet().removeIf(each -> {
             Watch watch = each.getValue();
             if (watch.answer().isDone()) {
                 return true; // nobody waits for it
             }
-            if (!concerned.test(each.getKey())) {
+            boolean isConcerned = concerned.test(each.getKey());
+            NodeView now = isConcerned ? Views.of(state, each.getKey()) : watch.known();
+            Optional<List<NetworkAllocations>> allocations =
+                    watch.wantsAllocations() ? cache.of(state, now) : Optional.empty();
+            if (now.equals(watch.known()) && allocations.equals(watch.allocations())) {
                 return false;
             }
-            NodeView now = Views.of(state, each.getKey());
-            return !now.equals(watch.known()) && watch.answer().complete(news.apply(now));
+            if (!isConcerned) {
+                unchangedViews.put(each.getKey(), now);
+            }
+            return watch.answer().complete(news.apply(now).with(allocations));
         });
     }
 }

@@ -16,6 +16,16 @@ public interface Managers {
      */
     AddressAuthority addresses(IpAddress dataPath, AddressCluster cluster, LongSupplier nanoClock);
 
+    /** Returns the allocations that this node received last. Does not block, and needs no manager. */
+    Allocations allocations();
+
+    /**
+     * Runs a listener now, and whenever {@link #allocations} may have changed. The listener must not block.
+     *
+     * @return an action that removes the listener
+     */
+    Runnable watchAllocations(Runnable listener);
+
     /** Whether a node was removed from the swarm, and is to get no more keys. */
     boolean isRemoved(String node);
 

@@ -440,6 +440,11 @@ public final class GossipedPeers implements RowKeeper {
 
     // ------------------------------------------------------------------ what goes wrong
 
+    /** Counts an announcement that contradicts the allocations of the swarm's managers, and logs the owner's first. */
+    public void refuseUnallocated(String owner, String why) {
+        refusals.refuse(ClusterStats.Refusal.ADDRESS, owner, why);
+    }
+
     private void conflict(Vni vni, IpAddress address, String one, String other) {
         conflicts++;
         String pair = one.compareTo(other) < 0 ? one + " " + other : other + " " + one;

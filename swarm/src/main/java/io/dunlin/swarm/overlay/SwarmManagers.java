@@ -2,16 +2,19 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Agreement;
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.News;
 import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.addresses.AddressCluster;
+import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,18 @@ public final class SwarmManagers implements Managers {
                 membership, host, dataPath, () -> cluster.others() > 0 || nanoClock.getAsLong() - settled > 0);
         addresses = started;
         return started;
+    }
+
+    @Override
+    public Allocations allocations() {
+        return SwarmAllocations.of(membership.news());
+    }
+
+    @Override
+    public Runnable watchAllocations(Runnable listener) {
+        Consumer<News> added = _ -> listener.run();
+        membership.listen(added);
+        return () -> membership.ignore(added);
     }
 
     @Override

@@ -1,0 +1,124 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.manager.NetworkAllocations.Entry;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.NodeView;
+import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.ipam.Address;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives {@link NetworkAllocations} from the cluster state, at most once per network and change, however many nodes
+ * watch the network. Not thread-safe: confined to the thread that owns the state.
+ */
+final class AllocationCache {
+    /** The first format level whose managers publish allocations. */
+    static final int LEVEL = 6;
+
+    private final Map<String, Cached> byNetwork = new HashMap<>();
+
+    private @Nullable ClusterState seen;
+    private long seenChanges;
+
+    /** Counts the states seen, so that each network is validated once for each. */
+    private long epoch;
+
+    private boolean isPublished;
+
+    /** Service names by network id and node id; computed on first use in each epoch. */
+    private @Nullable Map<String, Map<String, Set<String>>> tasks;
+
+    /** Everything that a network's allocations depend on. Comparing it is much cheaper than hashing the shards. */
+    private record Source(List<ClusterState.Attached> endpoints, Map<String, Set<String>> servicesByNode) {}
+
+    private record Cached(long epoch, Source source, NetworkAllocations allocations) {}
+
+    /**
+     * Returns the allocations of the networks in a view. Returns nothing while a manager of an earlier version is in
+     * the swarm: a node that follows that manager would miss updates, and refuse valid endpoints.
+     */
+    Optional<List<NetworkAllocations>> of(ClusterState state, NodeView view) {
+        advanceTo(state);
+        return isPublished
+                ? Optional.of(view.networks().stream()
+                        .map(network -> of(state, network))
+                        .toList())
+                : Optional.empty();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // installing a snapshot replaces the state, and restarts its counter
+    private void advanceTo(ClusterState state) {
+        if (state == seen && state.changes() == seenChanges) {
+            return;
+        }
+        seen = state;
+        seenChanges = state.changes();
+        epoch++;
+        tasks = null;
+        isPublished = state.nodes().stream().allMatch(node -> node.role() != Role.MANAGER || node.level() >= LEVEL);
+        byNetwork
+                .keySet()
+                .retainAll(state.networks().stream().map(NetworkEntry::id).collect(Collectors.toSet()));
+    }
+
+    private NetworkAllocations of(ClusterState state, NetworkEntry network) {
+        Cached cached = byNetwork.get(network.id());
+        if (cached != null && cached.epoch() == epoch) {
+            return cached.allocations();
+        }
+        var source = new Source(
+                state.attached(network.id()),
+                network.isAttachable() ? Map.of() : tasks(state).getOrDefault(network.id(), Map.of()));
+        NetworkAllocations allocations = cached != null && cached.source().equals(source)
+                ? cached.allocations()
+                : NetworkAllocations.of(network.id(), entries(state, source));
+        byNetwork.put(network.id(), new Cached(epoch, source, allocations));
+        return allocations;
+    }
+
+    private static Collection<Entry> entries(ClusterState state, Source source) {
+        var addresses = new TreeMap<String, List<Address>>();
+        for (ClusterState.Attached endpoint : source.endpoints()) {
+            addresses.computeIfAbsent(endpoint.node(), _ -> new ArrayList<>()).addAll(endpoint.addresses());
+        }
+        var entries = new ArrayList<Entry>();
+        addresses.forEach((node, all) -> state.node(node)
+                .map(NodeEntry::name)
+                .ifPresent(name -> entries.add(
+                        new Entry(name, all, List.copyOf(source.servicesByNode().getOrDefault(node, Set.of()))))));
+        return entries;
+    }
+
+    /** Tasks that are shutting down count too, because their connections are still draining. */
+    private Map<String, Map<String, Set<String>>> tasks(ClusterState state) {
+        if (tasks == null) {
+            Map<String, ServiceEntry> services =
+                    state.services().stream().collect(Collectors.toMap(ServiceEntry::id, service -> service));
+            var all = new HashMap<String, Map<String, Set<String>>>();
+            for (TaskEntry task : state.tasks()) {
+                ServiceEntry service = services.get(task.service());
+                if (service != null) {
+                    all.computeIfAbsent(service.network(), _ -> new HashMap<>())
+                            .computeIfAbsent(task.node(), _ -> new TreeSet<>())
+                            .add(service.name());
+                }
+            }
+            tasks = all;
+        }
+        return tasks;
+    }
+}

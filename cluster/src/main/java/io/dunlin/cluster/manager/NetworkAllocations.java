@@ -1,0 +1,135 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.bytes.ByteReader;
+import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.ipam.Address;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What the managers have allocated to each node in one network. Nodes check gossip against it (docs/adr/0039).
+ *
+ * <p>The entries of n nodes are split into about √n shards, which are identified by their content. A node lists the
+ * digests of the shards that it has, and receives only the others.
+ *
+ * @param network the network's id
+ */
+public record NetworkAllocations(String network, List<Shard> shards) {
+    public NetworkAllocations {
+        shards = List.copyOf(shards);
+    }
+
+    /**
+     * The allocations of one node.
+     *
+     * @param node the node's name, by which gossip knows it
+     * @param addresses the addresses of all its endpoints
+     * @param services the names of the services that it has a task of; empty in an attachable network
+     */
+    public record Entry(String node, List<Address> addresses, List<String> services) {
+        public Entry {
+            addresses = List.copyOf(addresses);
+            services = List.copyOf(services);
+        }
+
+        private static void write(ByteWriter out, Entry entry) {
+            out.text(entry.node).all(entry.addresses, ByteWriter::address).all(entry.services, ByteWriter::text);
+        }
+
+        private static Entry read(ByteReader in) {
+            return new Entry(in.text(), in.all(ByteReader::address), in.all(ByteReader::text));
+        }
+    }
+
+    /** The first 128 bits of a shard's SHA-256. */
+    record Digest(long high, long low) {
+        static void write(ByteWriter out, Digest digest) {
+            out.number(digest.high).number(digest.low);
+        }
+
+        static Digest read(ByteReader in) {
+            return new Digest(in.number(), in.number());
+        }
+    }
+
+    /** The unit of transfer. Shards are equal if their digests are. */
+    public static final class Shard {
+        private final List<Entry> entries;
+        private final Digest digest;
+
+        private Shard(List<Entry> entries) {
+            this.entries = List.copyOf(entries);
+            try {
+                byte[] content = new ByteWriter().all(entries, Entry::write).toBytes();
+                this.digest = Digest.read(
+                        new ByteReader(MessageDigest.getInstance("SHA-256").digest(content)));
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("every JDK provides SHA-256", e);
+            }
+        }
+
+        Digest digest() {
+            return digest;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Shard that && digest.equals(that.digest);
+        }
+
+        @Override
+        public int hashCode() {
+            return digest.hashCode();
+        }
+    }
+
+    /** Splits entries into shards. Equal entries in equal order give equal shards on every manager. */
+    static NetworkAllocations of(String network, Collection<Entry> entries) {
+        int count = Math.max(1, Integer.highestOneBit((int) Math.sqrt(entries.size())));
+        var parts = new ArrayList<List<Entry>>();
+        for (int i = 0; i < count; i++) {
+            parts.add(new ArrayList<>());
+        }
+        for (Entry entry : entries) {
+            parts.get(Math.floorMod(entry.node().hashCode(), count)).add(entry);
+        }
+        return new NetworkAllocations(network, parts.stream().map(Shard::new).toList());
+    }
+
+    /** Returns one entry for each node that has an address in the network. */
+    public List<Entry> entries() {
+        return shards.stream().flatMap(shard -> shard.entries.stream()).toList();
+    }
+
+    /** Writes the shards in {@code known} as digests, and the others in full. */
+    void write(ByteWriter out, Set<Digest> known) {
+        out.text(network).all(shards, (each, shard) -> {
+            if (known.contains(shard.digest)) {
+                Digest.write(each.flag(false), shard.digest);
+            } else {
+                each.flag(true).all(shard.entries, Entry::write);
+            }
+        });
+    }
+
+    /**
+     * Reads what {@link #write} wrote.
+     *
+     * @throws MalformedBytes if it refers to a shard that is not in {@code known}
+     */
+    static NetworkAllocations read(ByteReader in, Map<Digest, Shard> known) {
+        return new NetworkAllocations(in.text(), in.all(each -> {
+            Shard shard = each.flag() ? new Shard(each.all(Entry::read)) : known.get(Digest.read(each));
+            if (shard == null) {
+                throw new MalformedBytes("the update refers to allocations that this node does not have");
+            }
+            return shard;
+        }));
+    }
+}

@@ -1,0 +1,202 @@
+package io.dunlin.node.managers;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.RowChange;
+import io.dunlin.gossip.RowChange.Cause;
+import io.dunlin.node.peers.ClusterMember.News;
+import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.node.records.ServiceRecord;
+import io.dunlin.node.records.ServiceRole;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Withholds gossiped endpoint and service rows that contradict the managers' allocations (docs/adr/0039).
+ *
+ * <ol>
+ *   <li>{@link #filter} checks each row when it arrives, and remembers it whatever the result.
+ *   <li>{@link #update} checks all rows again when the allocations change, and adds or removes those whose result
+ *       differs. So the order in which an announcement and its allocation arrive does not matter.
+ *   <li>{@link #report} names each row once that is still refused after {@link #GRACE}.
+ * </ol>
+ *
+ * <p>It holds one entry per row of the gossip tables, which have their own limits. Not thread-safe.
+ */
+final class AllocationFilter {
+    /** Gossip and the managers' updates race in every healthy swarm, so a shorter disagreement is not reported. */
+    static final Duration GRACE = Duration.ofSeconds(10);
+
+    private final String self;
+    private final Map<RowId, Entry> rows = new HashMap<>();
+
+    /** When each refused row that is not reported yet was first refused, in nanoseconds. */
+    private final Map<RowId, Long> unreported = new LinkedHashMap<>();
+
+    private Allocations allocations;
+
+    private record RowId(String table, String owner, String key) {
+        static RowId of(Row row) {
+            return new RowId(row.table(), row.owner(), row.key());
+        }
+    }
+
+    /**
+     * The result of checking a row.
+     *
+     * @param admitted what the node may see of the row; null if nothing
+     * @param refusal why that is not the whole row; empty if it is
+     */
+    private record Verdict(@Nullable Row admitted, String refusal) {}
+
+    /** @param isHeld whether the row's owner has failed, in which case the node keeps using the row for a while */
+    private record Entry(Row row, Verdict verdict, boolean isHeld) {}
+
+    AllocationFilter(String self, Allocations allocations) {
+        this.self = self;
+        this.allocations = allocations;
+    }
+
+    /** Returns what the node may learn of a batch of gossip. */
+    List<News> filter(List<News> batch, long nowNanos) {
+        var passed = new ArrayList<News>(batch.size());
+        for (News news : batch) {
+            switch (news) {
+                case News.Changed(RowChange change) when !isChecked(change.row()) -> passed.add(news);
+                case News.Changed(RowChange.Removed(Row row, Cause cause)) -> {
+                    remove(RowId.of(row), cause);
+                    passed.add(news);
+                }
+                case News.Changed(RowChange change) ->
+                    put(new Entry(change.row(), check(change.row()), false), nowNanos, passed);
+                case News.Forgot(String table, String owner) -> {
+                    rows.values()
+                            .removeIf(entry -> entry.isHeld()
+                                    && entry.row().owner().equals(owner)
+                                    && entry.row().table().equals(table));
+                    passed.add(news);
+                }
+            }
+        }
+        return passed;
+    }
+
+    /** Switches to other allocations, and returns the changes that follow for the node. */
+    List<News> update(Allocations latest, long nowNanos) {
+        allocations = latest;
+        var changes = new ArrayList<News>();
+        for (Entry entry : List.copyOf(rows.values())) {
+            Verdict verdict = check(entry.row());
+            if (!verdict.equals(entry.verdict())) {
+                put(new Entry(entry.row(), verdict, entry.isHeld()), nowNanos, changes);
+            }
+        }
+        return changes;
+    }
+
+    /** Passes the owner and the reason of each overdue refusal to {@code refused}, once. */
+    void report(long nowNanos, BiConsumer<String, String> refused) {
+        unreported.entrySet().removeIf(each -> {
+            boolean isOverdue = nowNanos - each.getValue() >= GRACE.toNanos();
+            if (isOverdue) {
+                Entry entry = Objects.requireNonNull(rows.get(each.getKey()));
+                refused.accept(entry.row().owner(), entry.verdict().refusal());
+            }
+            return isOverdue;
+        });
+    }
+
+    private boolean isChecked(Row row) {
+        return !row.owner().equals(self)
+                && (row.table().equals(EndpointRecord.TABLE) || row.table().equals(ServiceRecord.TABLE));
+    }
+
+    private void put(Entry entry, long nowNanos, List<News> changes) {
+        RowId id = RowId.of(entry.row());
+        Entry before = rows.put(id, entry);
+        Verdict verdict = entry.verdict();
+        if (verdict.refusal().isEmpty() || entry.isHeld()) {
+            unreported.remove(id);
+        } else if (before == null
+                || before.isHeld()
+                || !before.verdict().refusal().equals(verdict.refusal())) {
+            unreported.putIfAbsent(id, nowNanos);
+        }
+        Row admitted = verdict.admitted();
+        if (admitted != null) {
+            changes.add(new News.Changed(new RowChange.Added(admitted)));
+            if (entry.isHeld()) {
+                changes.add(new News.Changed(new RowChange.Removed(admitted, Cause.OWNER_FAILED)));
+            }
+        } else if (before != null && before.verdict().admitted() != null) {
+            changes.add(new News.Changed(new RowChange.Removed(before.row(), Cause.REMOVED)));
+        }
+    }
+
+    private void remove(RowId id, Cause cause) {
+        unreported.remove(id);
+        Entry before = rows.remove(id);
+        if (before != null && cause == Cause.OWNER_FAILED) {
+            rows.put(id, new Entry(before.row(), before.verdict(), true));
+        }
+    }
+
+    /** A malformed row passes, because the node refuses and counts it under that reason. */
+    private Verdict check(Row row) {
+        return (row.table().equals(EndpointRecord.TABLE)
+                        ? EndpointRecord.decode(row.value()).map(endpoint -> check(row, endpoint))
+                        : ServiceRecord.decode(row.value()).map(service -> check(row, service)))
+                .orElseGet(() -> new Verdict(row, ""));
+    }
+
+    private Verdict check(Row row, ServiceRecord service) {
+        return allocations.mayDefine(row.owner(), service.vni(), service.spec())
+                ? new Verdict(row, "")
+                : new Verdict(null, "its service \"" + row.key() + "\" contradicts what the managers have allocated");
+    }
+
+    private Verdict check(Row row, EndpointRecord endpoint) {
+        for (IpAddress address : endpoint.addresses()) {
+            if (!allocations.mayUse(row.owner(), endpoint.vni(), address)) {
+                return new Verdict(
+                        null,
+                        "its endpoint \"" + row.key() + "\" claims " + address
+                                + ", which the managers have not allocated to that node");
+            }
+        }
+        List<String> claimed = endpoint.services();
+        List<String> allowed = claimed.stream()
+                .filter(service -> allocations.mayServe(row.owner(), endpoint.vni(), service))
+                .toList();
+        if (allowed.size() == claimed.size()) {
+            return new Verdict(row, "");
+        }
+        // The address is the node's own, so the endpoint stays reachable. It only gets none of the service's traffic.
+        return new Verdict(
+                new Row(
+                        row.table(),
+                        row.key(),
+                        backendOf(allowed, endpoint).encode(),
+                        row.owner(),
+                        row.generation(),
+                        row.version()),
+                "its endpoint \"" + row.key() + "\" claims to be a backend of " + claimed
+                        + ", but the managers have not assigned such a task to that node");
+    }
+
+    private static EndpointRecord backendOf(List<String> services, EndpointRecord endpoint) {
+        ServiceRole role = endpoint.role();
+        return role == null || services.isEmpty()
+                ? endpoint.behind(null, List.of())
+                : endpoint.behind(
+                        new ServiceRole(services.getFirst(), role.weight(), role.state(), role.drain()),
+                        services.subList(1, services.size()));
+    }
+}

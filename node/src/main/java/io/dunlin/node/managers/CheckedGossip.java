@@ -1,0 +1,106 @@
+package io.dunlin.node.managers;
+
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.peers.ClusterMember.News;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Runs an {@link AllocationFilter} between gossip and the node. Its own thread applies new allocations, because the
+ * thread that receives them must not wait for the node's lock.
+ *
+ * <p>Thread-safe. Its lock is held while the node learns, which keeps changes in order; the node never takes that lock.
+ */
+public final class CheckedGossip {
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
+
+    private final Managers managers;
+    private final Consumer<List<News>> node;
+    private final BiConsumer<String, String> refused;
+    private final LongSupplier nanoClock;
+    private final ErrorLog errors;
+    private final AllocationFilter filter;
+    private final Semaphore updates = new Semaphore(0);
+    private final Runnable unwatch;
+    private final Thread thread;
+
+    private CheckedGossip(
+            String self,
+            Managers managers,
+            Consumer<List<News>> node,
+            BiConsumer<String, String> refused,
+            LongSupplier nanoClock,
+            ErrorLog errors) {
+        this.managers = managers;
+        this.node = node;
+        this.refused = refused;
+        this.nanoClock = nanoClock;
+        this.errors = errors;
+        this.filter = new AllocationFilter(self, managers.allocations());
+        this.unwatch = managers.watchAllocations(updates::release);
+        this.thread = Thread.ofVirtual().name("dunlin-allocations-" + self).unstarted(this::run);
+    }
+
+    /**
+     * Starts with the allocations that the node has stored, so that no row passes unchecked after a restart.
+     *
+     * @param self the node's name
+     * @param node receives the changes that pass
+     * @param refused receives the owner of each refused row, and the reason
+     */
+    public static CheckedGossip start(
+            String self,
+            Managers managers,
+            Consumer<List<News>> node,
+            BiConsumer<String, String> refused,
+            LongSupplier nanoClock,
+            ErrorLog errors) {
+        var checked = new CheckedGossip(self, managers, node, refused, nanoClock, errors);
+        checked.thread.start();
+        return checked;
+    }
+
+    /** Passes on what is allowed of a batch of gossip. */
+    public synchronized void learn(List<News> batch) {
+        deliver(filter.filter(batch, nanoClock.getAsLong()));
+    }
+
+    private void deliver(List<News> changes) {
+        if (!changes.isEmpty()) {
+            node.accept(changes);
+        }
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                boolean isUpdated = updates.tryAcquire(REPORT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                recheck(updates.drainPermits() > 0 || isUpdated);
+            }
+        } catch (InterruptedException e) {
+            // The node is closing.
+        }
+    }
+
+    private synchronized void recheck(boolean isUpdated) {
+        try {
+            if (isUpdated) {
+                deliver(filter.update(managers.allocations(), nanoClock.getAsLong()));
+            }
+            filter.report(nanoClock.getAsLong(), refused);
+        } catch (RuntimeException | Error e) { // if the thread ended, no later allocation would take effect
+            errors.record("checking gossip against the managers' allocations", e);
+        }
+    }
+
+    /** Stops the thread without waiting for it. Idempotent. */
+    public void stop() {
+        unwatch.run();
+        thread.interrupt();
+    }
+}

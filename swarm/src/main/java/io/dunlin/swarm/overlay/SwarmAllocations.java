@@ -1,0 +1,123 @@
+package io.dunlin.swarm.overlay;
+
+import io.dunlin.cluster.manager.NetworkAllocations;
+import io.dunlin.cluster.manager.News;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeView;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.addresses.IpamAddresses;
+import io.dunlin.node.managers.Allocations;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The rules for what nodes of a swarm may announce, over the allocations that this node received last. Immutable. */
+final class SwarmAllocations implements Allocations {
+    private final Map<Integer, Network> byVni = new HashMap<>();
+
+    /** One network's allocations, indexed for lookup. Service names are in lower case. */
+    private static final class Network {
+        final boolean isAttachable;
+        final Map<IpAddress, String> owners = new HashMap<>();
+        final Set<IpAddress> vips = new HashSet<>();
+
+        /** Has a key for each node with an address in the network. */
+        final Map<String, Set<String>> servicesByNode = new HashMap<>();
+
+        /** A value is empty if this version cannot read the service's settings. */
+        final Map<String, Optional<ServiceSpec>> services = new HashMap<>();
+
+        Network(NetworkEntry network, NetworkAllocations allocations, List<ServiceEntry> itsServices) {
+            isAttachable = network.isAttachable();
+            for (NetworkAllocations.Entry entry : allocations.entries()) {
+                entry.addresses().forEach(address -> owners.put(IpamAddresses.ip(address), entry.node()));
+                servicesByNode.put(
+                        entry.node(),
+                        entry.services().stream().map(SwarmAllocations::folded).collect(Collectors.toSet()));
+            }
+            for (ServiceEntry service : itsServices) {
+                service.vips().forEach(vip -> vips.add(IpamAddresses.ip(vip)));
+                services.put(folded(service.name()), spec(service));
+            }
+        }
+    }
+
+    private SwarmAllocations() {}
+
+    static Allocations of(Optional<News> news) {
+        return news.flatMap(latest -> latest.allocations().map(all -> of(latest.view(), all)))
+                .orElseGet(SwarmAllocations::new);
+    }
+
+    private static SwarmAllocations of(NodeView view, List<NetworkAllocations> all) {
+        Map<String, NetworkEntry> networks =
+                view.networks().stream().collect(Collectors.toMap(NetworkEntry::id, network -> network));
+        Map<String, List<ServiceEntry>> services =
+                view.services().stream().collect(Collectors.groupingBy(ServiceEntry::network));
+        var indexed = new SwarmAllocations();
+        for (NetworkAllocations allocations : all) {
+            NetworkEntry network = networks.get(allocations.network());
+            if (network != null) {
+                indexed.byVni.put(
+                        network.vni(),
+                        new Network(network, allocations, services.getOrDefault(network.id(), List.of())));
+            }
+        }
+        return indexed;
+    }
+
+    private static Optional<ServiceSpec> spec(ServiceEntry service) {
+        try {
+            return Optional.of(ServiceSettings.spec(service));
+        } catch (IllegalStateException e) {
+            return Optional.empty(); // SwarmServices reports it
+        }
+    }
+
+    private static String folded(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public boolean mayUse(String node, Vni vni, IpAddress address) {
+        Network network = byVni.get(vni.value());
+        return network == null || node.equals(network.owners.get(address));
+    }
+
+    /** In an attachable network, any endpoint may join any service: {@code endpoint attach --service} does that. */
+    @Override
+    public boolean mayServe(String node, Vni vni, String service) {
+        Network network = byVni.get(vni.value());
+        return network == null
+                || network.isAttachable
+                || !network.services.containsKey(folded(service))
+                || network.servicesByNode.getOrDefault(node, Set.of()).contains(folded(service));
+    }
+
+    /**
+     * Any node may repeat a service of the managers. A service that they do not know, such as one from a node's
+     * configuration file, needs a node that is in the network, and virtual IPs that are not allocated.
+     */
+    @Override
+    public boolean mayDefine(String node, Vni vni, ServiceSpec service) {
+        Network network = byVni.get(vni.value());
+        if (network == null) {
+            return true;
+        }
+        Optional<ServiceSpec> managed = network.services.get(folded(service.name()));
+        if (managed != null) {
+            return managed.filter(service::equals).isPresent();
+        }
+        return network.servicesByNode.containsKey(node)
+                && service.vips().stream()
+                        .noneMatch(vip -> network.vips.contains(vip) || network.owners.containsKey(vip));
+    }
+}
