@@ -51,13 +51,16 @@ import java.util.Set;
  */
 public final class ClusterState {
     /** The highest {@linkplain #level() format level} that this program knows. */
-    public static final int NEWEST_LEVEL = 5;
+    public static final int NEWEST_LEVEL = 6;
 
     /** The lowest level of a swarm that runs tasks. */
     public static final int OF_TASKS = 4;
 
     /** The lowest level of a swarm that keeps secrets. */
     public static final int OF_SECRETS = 5;
+
+    /** The lowest level of a swarm that binds each node's id to its key. */
+    public static final int OF_NODE_KEYS = 6;
 
     /** Stands before a node's name in that of the endpoint which its published ports lead through. */
     private static final String ENTRANCE = "ingress-";
