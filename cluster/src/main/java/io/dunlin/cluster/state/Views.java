@@ -125,6 +125,7 @@ public final class Views {
                 isPublished(service) ? _ -> true : among(state.nodesIn(service.network()));
             case UpdateService _ -> _ -> true;
             case RemoveService(var service) -> ofService(state, service);
+            default -> _ -> true; // recomputing a view that did not change is only slower, never wrong
         };
     }
 
