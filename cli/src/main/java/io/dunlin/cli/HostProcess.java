@@ -101,7 +101,7 @@ final class HostProcess implements SwarmHost.Node, AutoCloseable {
                 plan,
                 next,
                 each -> RunningNode.start(
-                        each,
+                        closedToWorkloads(each),
                         next,
                         swarm.belonging().with(new CniRuntimes(directory)).with(new DockerDaemon(directory)),
                         desk,
@@ -112,6 +112,11 @@ final class HostProcess implements SwarmHost.Node, AutoCloseable {
         node = started;
         started.startFollowing();
         return started;
+    }
+
+    private NodePlan closedToWorkloads(NodePlan plan) {
+        WatchPorts ports = watchPorts;
+        return ports == null ? plan : ports.closedToWorkloads(plan);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,37 +15,76 @@ import org.jspecify.annotations.Nullable;
  * another node's data path would come from an address that it trusts.
  */
 public final class GatewayRules {
-    /** Everything but the link-local ranges, where clouds keep their hosts' credentials. */
+    /** The link-local ranges, and the addresses outside them at which clouds serve a host's metadata and credentials. */
+    private static final List<Cidr> PROTECTED = Stream.of(
+                    "169.254.0.0/16",
+                    "fe80::/10",
+                    "100.100.100.200/32", // Alibaba Cloud
+                    "168.63.129.16/32", // Azure
+                    "192.0.0.192/32", // Oracle Cloud
+                    "fd00:c1::a9fe:a9fe/128", // Oracle Cloud
+                    "fd00:ec2::/32", // AWS
+                    "fd20:ce::254/128", // Google Cloud
+                    "fd00:a9fe:a9fe::1/128", // Akamai
+                    "fd00:42::42/128") // Scaleway
+            .map(Cidr::parse)
+            .toList();
+
+    /** Allows everything except link-local addresses and the metadata addresses of clouds. */
     public static final GatewayRules DEFAULT = new GatewayRules(
-            List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")),
-            List.of(Cidr.parse("169.254.0.0/16"), Cidr.parse("fe80::/10")),
-            new BitSet());
+            List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")), List.of(), new BitSet(), new BitSet());
 
     private final List<Cidr> allowed;
     private final List<Cidr> denied;
-    private final BitSet closedPorts; // never changed
 
-    private GatewayRules(List<Cidr> allowed, List<Cidr> denied, BitSet closedPorts) {
+    /** The allowed ranges that lie within a protected range, and so open it deliberately. */
+    private final List<Cidr> exceptions;
+
+    private final BitSet closedPorts; // never changed
+    private final BitSet closedHostPorts; // never changed
+
+    private GatewayRules(List<Cidr> allowed, List<Cidr> denied, BitSet closedPorts, BitSet closedHostPorts) {
         this.allowed = List.copyOf(allowed);
         this.denied = List.copyOf(denied);
+        this.exceptions = allowed.stream().filter(GatewayRules::isProtected).toList();
         this.closedPorts = closedPorts;
+        this.closedHostPorts = closedHostPorts;
     }
 
-    /** Allows these ranges, and no others. */
+    private static boolean isProtected(Cidr range) {
+        return PROTECTED.stream().anyMatch(each -> each.contains(range.base()) && each.contains(range.last()));
+    }
+
+    /**
+     * Allows these ranges, and no others. A link-local or metadata address is allowed only by a range that has no other
+     * kind of address, such as {@code 169.254.169.254/32}.
+     */
     public GatewayRules allow(List<Cidr> ranges) {
-        return new GatewayRules(ranges, denied, closedPorts);
+        return new GatewayRules(ranges, denied, closedPorts, closedHostPorts);
     }
 
-    /** Takes these ranges out of those that are allowed, in place of the link-local ones. */
+    /**
+     * Denies these ranges in addition to the link-local and metadata addresses, even where they are allowed. Replaces the
+     * ranges of an earlier call.
+     */
     public GatewayRules deny(List<Cidr> ranges) {
-        return new GatewayRules(allowed, ranges, closedPorts);
+        return new GatewayRules(allowed, ranges, closedPorts, closedHostPorts);
     }
 
     /** Closes a further TCP and UDP port, on all hosts. */
     public GatewayRules closePort(int port) {
-        var all = (BitSet) closedPorts.clone();
+        return new GatewayRules(allowed, denied, with(closedPorts, port), closedHostPorts);
+    }
+
+    /** Closes a TCP and UDP port on the addresses of the node's own host. It stays open on other hosts. */
+    public GatewayRules closeHostPort(int port) {
+        return new GatewayRules(allowed, denied, closedPorts, with(closedHostPorts, port));
+    }
+
+    private static BitSet with(BitSet ports, int port) {
+        var all = (BitSet) ports.clone();
         all.set(port);
-        return new GatewayRules(allowed, denied, all);
+        return all;
     }
 
     /** Whether workloads may reach an address at all. */
@@ -54,7 +94,7 @@ public final class GatewayRules {
 
     /** As {@link #allows(IpAddress)}, for an address that is in two longs: allocates nothing. */
     public boolean allows(long high, long low) {
-        return isIn(allowed, high, low) && !isIn(denied, high, low);
+        return isIn(isIn(PROTECTED, high, low) ? exceptions : allowed, high, low) && !isIn(denied, high, low);
     }
 
     private static boolean isIn(List<Cidr> ranges, long high, long low) {
@@ -71,12 +111,17 @@ public final class GatewayRules {
         return closedPorts.get(port);
     }
 
+    /** Whether a port is closed on the addresses of the node's own host, by {@link #closeHostPort}. */
+    public boolean isClosedOnHost(int port) {
+        return closedHostPorts.get(port);
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof GatewayRules that
                 && allowed.equals(that.allowed)
                 && denied.equals(that.denied)
-                && closedPorts.equals(that.closedPorts);
+                && closedPorts.equals(that.closedPorts) && closedHostPorts.equals(that.closedHostPorts);
     }
 
     @Override
@@ -86,6 +131,6 @@ public final class GatewayRules {
 
     @Override
     public String toString() {
-        return "to " + allowed + " without " + denied + (closedPorts.isEmpty() ? "" : ", ports " + closedPorts);
+        return "to " + allowed + " without " + denied + (closedPorts.isEmpty() ? "" : ", ports " + closedPorts) + (closedHostPorts.isEmpty() ? "" : ", host ports " + closedHostPorts);
     }
 }

@@ -7,6 +7,11 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
@@ -18,15 +23,47 @@ final class Reach {
     private static final Cidr[] NO_HOSTS =
             ranges("127.0.0.0/8", "0.0.0.0/32", "224.0.0.0/4", "::1/128", "::/128", "ff00::/8");
 
+    private static final Duration HOST_REFRESH = Duration.ofSeconds(1);
+
     private final GatewayRules rules;
     private final Map<Vni, List<Cidr>> networks = new HashMap<>();
 
     /** The subnets of the node's networks: the host may have a way into each, which is not the others'. Replaced, never changed. */
     private volatile Cidr[] overlays = {};
 
-    /** @param rules with all ports that are closed */
+    private final HostAddresses hostAddresses;
+    private final LongSupplier nanoClock;
+    private volatile @Nullable HostSnapshot host;
+
+    /** @param addresses the host's own; null if they could not be listed */
+    private record HostSnapshot(@Nullable List<IpAddress> addresses, long takenNanos) {}
+
+    /** Lists the addresses of the host's interfaces. */
+    interface HostAddresses {
+        List<IpAddress> list() throws SocketException;
+    }
+
+    /** Lists the host's addresses only once. */
     Reach(GatewayRules rules) {
+        this(rules, () -> 0);
+    }
+
+    /** @param rules with all ports that are closed */
+    Reach(GatewayRules rules, LongSupplier nanoClock) {
+        this(rules, nanoClock, Reach::interfaceAddresses);
+    }
+
+    Reach(GatewayRules rules, LongSupplier nanoClock, HostAddresses hostAddresses) {
         this.rules = rules;
+        this.nanoClock = nanoClock;
+        this.hostAddresses = hostAddresses;
+    }
+
+    private static List<IpAddress> interfaceAddresses() throws SocketException {
+        return NetworkInterface.networkInterfaces()
+                .flatMap(NetworkInterface::inetAddresses)
+                .map(IpAddress::of)
+                .toList();
     }
 
     private static Cidr[] ranges(String... texts) {
@@ -68,6 +105,35 @@ final class Reach {
 
     /** The same for one of its TCP and UDP ports. */
     boolean allows(long high, long low, int port) {
-        return !rules.isClosed(port) && allows(high, low);
+        return !rules.isClosed(port) && allows(high, low) && !(rules.isClosedOnHost(port) && mayBeHost(high, low));
+    }
+
+    /** Only packets to a closed port's number get here, and they cause at most one listing per {@link #HOST_REFRESH}. */
+    private boolean mayBeHost(long high, long low) {
+        long now = nanoClock.getAsLong();
+        HostSnapshot known = host;
+        if (known == null || now - known.takenNanos() >= HOST_REFRESH.toNanos()) {
+            known = snapshot(now);
+            host = known;
+        }
+        List<IpAddress> addresses = known.addresses();
+        if (addresses == null) {
+            return true;
+        }
+        for (int i = 0; i < addresses.size(); i++) {
+            if (addresses.get(i).high() == high && addresses.get(i).low() == low) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private HostSnapshot snapshot(long nowNanos) {
+        try {
+            return new HostSnapshot(hostAddresses.list(), nowNanos);
+        } catch (SocketException e) {
+            // Until the next attempt the port is closed on all hosts, and each refusal is counted.
+            return new HostSnapshot(null, nowNanos);
+        }
     }
 }
