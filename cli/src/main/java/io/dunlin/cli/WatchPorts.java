@@ -1,19 +1,19 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.config.NodePlan;
 import io.dunlin.cli.control.ControlDesk;
 import io.dunlin.cli.web.MetricsSite;
 import io.dunlin.cli.web.PageSite;
 import io.dunlin.cli.web.WebServer;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.GatewayRules;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Optional;
-import io.dunlin.cli.config.NodePlan;
-import io.dunlin.node.GatewayRules;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The ports of {@code overlay-node run} that show how the node is, and change nothing. */

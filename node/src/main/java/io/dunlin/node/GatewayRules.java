@@ -121,7 +121,8 @@ public final class GatewayRules {
         return other instanceof GatewayRules that
                 && allowed.equals(that.allowed)
                 && denied.equals(that.denied)
-                && closedPorts.equals(that.closedPorts) && closedHostPorts.equals(that.closedHostPorts);
+                && closedPorts.equals(that.closedPorts)
+                && closedHostPorts.equals(that.closedHostPorts);
     }
 
     @Override
@@ -131,6 +132,7 @@ public final class GatewayRules {
 
     @Override
     public String toString() {
-        return "to " + allowed + " without " + denied + (closedPorts.isEmpty() ? "" : ", ports " + closedPorts) + (closedHostPorts.isEmpty() ? "" : ", host ports " + closedHostPorts);
+        return "to " + allowed + " without " + denied + (closedPorts.isEmpty() ? "" : ", ports " + closedPorts)
+                + (closedHostPorts.isEmpty() ? "" : ", host ports " + closedHostPorts);
     }
 }

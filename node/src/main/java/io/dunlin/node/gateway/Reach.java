@@ -4,15 +4,15 @@ import io.dunlin.node.GatewayRules;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import java.util.Map;
 
 /**
  * What workloads of a node reach through its gateways. Workers ask for each packet, so an address is two longs here, as {@link IpAddress} keeps it. Any thread may ask; networks come and go

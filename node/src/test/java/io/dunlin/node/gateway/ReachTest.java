@@ -6,14 +6,14 @@ import io.dunlin.node.GatewayRules;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReachTest {
@@ -50,7 +50,9 @@ class ReachTest {
         var some = new Reach(GatewayRules.DEFAULT
                 .allow(List.of(Cidr.parse("0.0.0.0/0")))
                 .deny(List.of(Cidr.parse("192.168.0.0/16"))));
-        assertThat(allows(some, "169.254.169.254", 443)).as("a deny adds to the defaults").isFalse();
+        assertThat(allows(some, "169.254.169.254", 443))
+                .as("a deny adds to the defaults")
+                .isFalse();
         assertThat(allows(some, "203.0.113.10", 443)).isTrue();
         assertThat(allows(some, "192.168.39.9", 443)).isFalse();
         assertThat(allows(some, "2001:db8::1", 443)).isFalse();
@@ -82,7 +84,8 @@ class ReachTest {
         assertThat(allows(new Reach(rules.deny(List.of())), address, 80)).isFalse();
         assertThat(allows(new Reach(rules.allow(broadly)), address, 80)).isFalse();
         assertThat(allows(new Reach(rules.allow(exactly)), address, 80)).isTrue();
-        assertThat(allows(new Reach(rules.allow(exactly).deny(exactly)), address, 80)).isFalse();
+        assertThat(allows(new Reach(rules.allow(exactly).deny(exactly)), address, 80))
+                .isFalse();
     }
 
     @Test

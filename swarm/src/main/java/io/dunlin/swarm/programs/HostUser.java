@@ -46,7 +46,14 @@ record HostUser(String id, String group, String home, boolean isKnown) {
     }
 
     /** Returns what stands before a command that this user is to run (setpriv(1)). */
-    List<String> prefix() {
-        return List.of("setpriv", "--reuid", id, "--regid", group, isKnown ? "--init-groups" : "--clear-groups", "--");
+    List<String> prefix() throws IOException {
+        return List.of(
+                HostCommand.require("setpriv"),
+                "--reuid",
+                id,
+                "--regid",
+                group,
+                isKnown ? "--init-groups" : "--clear-groups",
+                "--");
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 final class ProgramTask implements RunningTask {
     private static final Duration MOMENT = Duration.ofSeconds(2);
 
-    private static final Duration BETWEEN_CUTS = Duration.ofSeconds(10);
+    private static final Duration BETWEEN_CUTS = Duration.ofSeconds(1);
 
     private final ProcessHandle process;
     private final Attaching attaching;
@@ -54,9 +54,12 @@ final class ProgramTask implements RunningTask {
         this.signal = signal;
         this.after = after;
         this.ended = ended;
-        Thread.ofVirtual().name("dunlin-output").start(() -> keepSmall(new OutputFile(files.output())));
+        if (files.logger().isEmpty()) {
+            Thread.ofVirtual().name("dunlin-output").start(() -> keepSmall(new OutputFile(files.output())));
+        }
     }
 
+    /** A program that version 0.2.0 started has no logger, and writes to its file directly until it restarts. */
     private void keepSmall(OutputFile output) {
         while (!ended.isDone()) {
             try {
@@ -71,7 +74,7 @@ final class ProgramTask implements RunningTask {
 
     private static void cut(OutputFile output) {
         try {
-            output.cut();
+            output.trim(OutputBudget.DEFAULT.maxShare());
         } catch (IOException e) {
             // it is tried again, and the disk is the host's to watch
         }

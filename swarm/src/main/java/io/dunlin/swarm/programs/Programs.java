@@ -8,20 +8,19 @@ import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
-import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.programs.TaskFiles.Started;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -35,31 +34,13 @@ public record Programs(Path directory) implements TaskRunner {
     private static final Path NAMESPACES = Path.of("/run/netns"); // ip-netns(8)
     private static final Path CONTROL_GROUPS = Path.of("/sys/fs/cgroup");
     private static final int EXIT_OF_KILLED = 137; // 128 + SIGKILL, as shells count
-    private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    /** Enters control groups, which the program's own view of the host does not show, and then the namespace. */
-    private static final String ENTER = """
-            namespace=$1; shift
-            while [ "$1" != -- ]; do echo $$ > "$1" || exit 125; shift; done; shift
-            exec ip netns exec "$namespace" "$@"
-            """;
+    /** The time that a logger gets to write what is left in its pipe. */
+    private static final Duration DRAIN = Duration.ofSeconds(2);
 
-    /**
-     * Waits for the program to tell how it ended, which a node that was started anew could not ask the kernel for. A handler keeps the shell there while a signal to the whole session ends the
-     * program; the program itself starts without it.
-     */
-    private static final String RUN = """
-            status=$1; shift
-            trap : HUP INT QUIT TERM USR1 USR2
-            "$@"
-            echo $? > "$status.new" && mv "$status.new" "$status"
-            """;
-
-    /** Shows a task its secrets. Nobody else sees the mount, as {@code ip netns exec} has made a mount namespace (ip-netns(8)). The task's own PATH may lack the tools. */
-    private static final String SHOW_SECRETS = """
-            (PATH=$1; mkdir -p -m 755 "$3" && mount --bind -o ro "$2" "$3") || exit 125
-            shift 3; exec "$@"
-            """;
+    public Programs {
+        directory = directory.toAbsolutePath(); // helpers do not run in the node's working directory
+    }
 
     /** Says why this host runs no programs; empty: it does. */
     public static Optional<String> obstacle() {
@@ -69,16 +50,10 @@ public record Programs(Path directory) implements TaskRunner {
         if (!"root".equals(System.getProperty("user.name"))) {
             return Optional.of("they need root");
         }
-        return Stream.of("ip", "setsid")
-                .filter(program -> !isInstalled(program))
+        return Stream.of("ip", "setsid", "dd")
+                .filter(program -> HostCommand.find(program).isEmpty())
                 .findFirst()
-                .map(program -> "the program \"" + program + "\" is missing (Debian: iproute2, util-linux)");
-    }
-
-    private static boolean isInstalled(String program) {
-        String path = System.getenv().getOrDefault("PATH", PATH) + File.pathSeparator + PATH;
-        return Stream.of(path.split(File.pathSeparator))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+                .map(program -> "the program \"" + program + "\" is missing (Debian: iproute2, util-linux, coreutils)");
     }
 
     @Override
@@ -103,12 +78,12 @@ public record Programs(Path directory) implements TaskRunner {
             return new EndedProgram(files.exitCode(EXIT_OF_KILLED), () -> clean(task.id()));
         }
         clean(task.id());
-        Path workplace = Path.of(task.spec().directory().orElse("/"));
+        Path workplace = Path.of(task.spec().directory().orElse("/")).toAbsolutePath();
         if (!Files.isDirectory(workplace)) {
             throw new IOException("this host has no directory " + workplace);
         }
         String namespace = NAMESPACE + task.id();
-        Files.createDirectories(files.directory());
+        files.create();
         Endpoint endpoint = null;
         try {
             HostCommand.run("ip", "netns", "add", namespace);
@@ -118,7 +93,6 @@ public record Programs(Path directory) implements TaskRunner {
                     EndpointSpec.named(task.name())
                             .namespace(NAMESPACES.resolve(namespace).toString()));
             Process process = launch(task, namespace, workplace, files);
-            files.keep(Started.of(process.toHandle()));
             return running(task, process.toHandle(), process.onExit().thenApply(Process::exitValue), endpoint, files);
         } catch (IOException | RuntimeException e) {
             if (endpoint != null) {
@@ -163,38 +137,27 @@ public record Programs(Path directory) implements TaskRunner {
 
     private Process launch(TaskOrder task, String namespace, Path workplace, TaskFiles files) throws IOException {
         TaskSpec spec = task.spec();
-        var command = new ArrayList<>(List.of("setsid", "sh", "-c", ENTER, "sh", namespace));
-        new Limits(CONTROL_GROUPS)
-                .make(task.id(), spec).stream().map(Path::toString).forEach(command::add);
-        command.add("--");
-        if (!spec.secrets().isEmpty()) {
-            var secrets = new SecretFiles(task.id());
-            secrets.write(task);
-            command.addAll(List.of(
-                    "sh", "-c", SHOW_SECRETS, "sh", PATH, secrets.directory().toString(), TaskSecret.DIRECTORY));
-        }
-        command.addAll(List.of("sh", "-c", RUN, "sh", files.status().toString()));
-        Map<String, String> environment = environment(task);
-        if (spec.user().isPresent()) {
-            HostUser user = HostUser.find(spec.user().get());
-            environment.putIfAbsent("HOME", user.home());
-            command.addAll(user.prefix());
-        }
-        environment.putIfAbsent("HOME", "/root");
-        command.addAll(spec.command());
-        files.cutOutput();
-        var builder = new ProcessBuilder(command)
-                .directory(workplace.toFile())
-                .redirectErrorStream(true)
-                .redirectInput(new File("/dev/null"))
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(files.output().toFile()));
-        builder.environment().clear(); // what the node was given is not the tasks'
-        builder.environment().putAll(environment);
-        return builder.start();
+        List<Path> groups = new Limits(CONTROL_GROUPS).make(task.id(), spec);
+        var secrets = new SecretFiles(task.id());
+        secrets.write(task);
+        Optional<HostUser> user =
+                spec.user().isPresent() ? Optional.of(HostUser.find(spec.user().get())) : Optional.empty();
+        OutputBudget.DEFAULT.enforce(directory);
+        var launcher = new ProgramLauncher(
+                task.id(),
+                files,
+                namespace,
+                groups,
+                spec.secrets().isEmpty() ? Optional.empty() : Optional.of(secrets.directory()),
+                user);
+        String home = user.map(HostUser::home).orElse("/root");
+        return launcher.start(spec.command(), environment(task, home, workplace), workplace);
     }
 
-    private static Map<String, String> environment(TaskOrder task) {
-        var environment = new HashMap<>(Map.of("PATH", PATH, "LANG", "C.UTF-8", "DUNLIN_TASK", task.name()));
+    private static Map<String, String> environment(TaskOrder task, String home, Path workplace) {
+        var environment = new TreeMap<>(Map.of("PATH", HostCommand.PATH, "LANG", "C.UTF-8", "HOME", home));
+        environment.put("PWD", workplace.toString());
+        environment.put("DUNLIN_TASK", task.name());
         for (String variable : task.spec().environment()) {
             int equals = variable.indexOf('=');
             environment.put(variable.substring(0, equals), variable.substring(equals + 1));
@@ -209,12 +172,25 @@ public record Programs(Path directory) implements TaskRunner {
     private void clean(String task) throws IOException {
         String namespace = NAMESPACE + task;
         new TaskProcesses(task, namespace).kill();
+        files(task).logger().flatMap(Started::process).ifPresent(Programs::drain);
         if (Files.exists(NAMESPACES.resolve(namespace))) {
             HostCommand.run("ip", "netns", "del", namespace);
         }
         new Limits(CONTROL_GROUPS).remove(task);
         new SecretFiles(task).remove();
         files(task).forgetProgram();
+    }
+
+    /** Lets a logger write the program's last lines, which usually say why it failed, and then makes sure that it is gone. */
+    private static void drain(ProcessHandle logger) {
+        var _ = logger.onExit()
+                .completeOnTimeout(logger, DRAIN.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        if (logger.isAlive()) {
+            List<ProcessHandle> children = logger.descendants().toList();
+            logger.destroyForcibly();
+            children.forEach(ProcessHandle::destroyForcibly);
+        }
     }
 
     @Override
@@ -236,8 +212,7 @@ public record Programs(Path directory) implements TaskRunner {
 
     @Override
     public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
-        Path output = files(task).output();
-        return Files.exists(output) ? new OutputFile(output).read(position, lines, mostBytes) : TaskOutput.NOTHING;
+        return new OutputFile(files(task).output()).read(position, lines, mostBytes);
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -43,17 +44,44 @@ record TaskFiles(Path directory) {
         }
     }
 
+    /** Creates the directory. Only root may enter it, so no task can read another's output or plant a link there. */
+    void create() throws IOException {
+        Files.setPosixFilePermissions(Files.createDirectories(directory), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    /** An empty directory that the helpers may mount on. */
+    Path mountPoint() {
+        return directory.resolve("mount");
+    }
+
     void keep(Started started) throws IOException {
+        write("started", started);
+    }
+
+    void keepLogger(Started started) throws IOException {
+        write("logger", started);
+    }
+
+    private void write(String name, Started started) throws IOException {
         Path fresh = Files.write(
-                directory.resolve("started.new"),
+                directory.resolve(name + ".new"),
                 List.of(Long.toString(started.pid()), Long.toString(started.startMillis())));
-        Files.move(fresh, directory.resolve("started"), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Returns the program that was started last; empty: there was none. */
     Optional<Started> started() {
+        return read("started");
+    }
+
+    /** Returns the program's {@link OutputLogger}; empty if version 0.2.0 started the program. */
+    Optional<Started> logger() {
+        return read("logger");
+    }
+
+    private Optional<Started> read(String name) {
         try {
-            List<String> lines = Files.readAllLines(directory.resolve("started"));
+            List<String> lines = Files.readAllLines(directory.resolve(name));
             return Optional.of(new Started(Long.parseLong(lines.get(0)), Long.parseLong(lines.get(1))));
         } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
             return Optional.empty();
@@ -69,16 +97,10 @@ record TaskFiles(Path directory) {
         }
     }
 
-    /** Makes room for what the program is going to print. */
-    void cutOutput() throws IOException {
-        if (Files.exists(output())) {
-            new OutputFile(output()).cut();
-        }
-    }
-
     void forgetProgram() throws IOException {
         Files.deleteIfExists(status());
         Files.deleteIfExists(directory.resolve("started"));
+        Files.deleteIfExists(directory.resolve("logger"));
     }
 
     void remove() throws IOException {

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.swarm.programs;
+
+import org.jspecify.annotations.NullMarked;
