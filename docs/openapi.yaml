@@ -9,7 +9,7 @@ servers: [{url: http://node/v1}]
 paths:
   /status:
     get:
-      summary: "How the node is: peers, networks, endpoints, services, and what waits"
+      summary: "The node's problems, peers, networks, endpoints and services"
       responses:
         '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}

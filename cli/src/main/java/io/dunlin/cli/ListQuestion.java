@@ -28,6 +28,14 @@ abstract class ListQuestion extends Question {
      * @param lines the same for people
      */
     final <T> Answer answer(Object json, List<T> objects, Function<T, String> name, List<String> lines) {
-        return new Answer(json, objects, isQuiet ? objects.stream().map(name).toList() : lines);
+        return answer(json, objects, name, lines, List.of());
+    }
+
+    /** Answers with a list that is followed by warnings, unless it is printed for a script. */
+    final <T> Answer answer(
+            Object json, List<T> objects, Function<T, String> name, List<String> lines, List<String> warnings) {
+        return isQuiet
+                ? new Answer(json, objects, objects.stream().map(name).toList())
+                : new Answer(json, objects, lines, warnings);
     }
 }

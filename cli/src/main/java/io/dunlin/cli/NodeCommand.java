@@ -45,7 +45,7 @@ final class NodeCommand extends CommandGroup {
         @Override
         Answer ask(ControlClient node) throws IOException {
             NodesReply nodes = node.ask(request("nodes"), NodesReply.class, () -> {});
-            return answer(nodes, nodes.nodes(), NodesReply.Node::id, nodes.lines());
+            return answer(nodes, nodes.nodes(), NodesReply.Node::id, nodes.lines(), nodes.warnings());
         }
     }
 

@@ -34,8 +34,13 @@ abstract class Question implements Callable<Integer> {
      *
      * @param objects the same as {@code json}, for {@code --format json}: of a list its elements
      * @param lines the same for people
+     * @param warnings follow {@code lines}, on standard error
      */
-    record Answer(Object json, List<?> objects, List<String> lines) {
+    record Answer(Object json, List<?> objects, List<String> lines, List<String> warnings) {
+        Answer(Object json, List<?> objects, List<String> lines) {
+            this(json, objects, lines, List.of());
+        }
+
         Answer(Object json, List<String> lines) {
             this(json, List.of(json), lines);
         }
@@ -94,6 +99,11 @@ abstract class Question implements Callable<Integer> {
         do {
             print(out, format);
         } while (repeats(out));
+        return exitCode();
+    }
+
+    /** Returns the exit code of a command that has printed its answer. */
+    int exitCode() {
         return ExitCode.OK;
     }
 
@@ -108,6 +118,7 @@ abstract class Question implements Callable<Integer> {
                 }
             } else {
                 answer.lines().forEach(line -> out.println(PrintableText.of(line)));
+                answer.warnings().forEach(this::say);
             }
         }
     }

@@ -5,6 +5,9 @@ import io.dunlin.cli.control.ControlClient;
 import io.dunlin.cli.control.KeysReply;
 import io.dunlin.cli.control.ServicesReply;
 import io.dunlin.cli.control.StatusReply;
+import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.cli.outcome.ExitCode;
+import io.dunlin.node.Problem;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -18,11 +21,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description =
-                "Shows how a running node is: its peers, networks, endpoints and services, and what is wanted and not up yet, with the reason.",
+                "Shows how a running node is: its problems with their causes, and its peers, networks, endpoints and services.",
         footer = {
             "  overlay-node status",
             "  overlay-node status --watch              anew every second, until Ctrl-C",
-            "  overlay-node status --json | jq .waiting"
+            "  overlay-node status --check              exit with 1 if there is a problem",
+            "  overlay-node status --json | jq .problems"
         })
 final class StatusCommand extends Question {
     /** Endpoints of a network that are shown to people; scripts get all. */
@@ -36,10 +40,28 @@ final class StatusCommand extends Question {
     @Option(names = "--watch", description = "Show it anew every second.")
     private boolean watch;
 
+    @Option(names = "--check", description = "Print only the problems, and exit with 1 if there are any.")
+    private boolean isCheck;
+
+    private boolean hasProblems;
+
+    @Override
+    void check() {
+        if (watch && isCheck) {
+            throw new BadInput("--check and --watch cannot be combined: keep one");
+        }
+    }
+
     @Override
     Answer ask(ControlClient node) throws IOException {
         StatusReply status = node.status();
-        return new Answer(status, lines(status));
+        hasProblems = !status.problems().isEmpty();
+        return new Answer(status, isCheck ? health(status) : lines(status));
+    }
+
+    @Override
+    int exitCode() {
+        return isCheck && hasProblems ? ExitCode.FAILED : ExitCode.OK;
     }
 
     @Override
@@ -52,13 +74,25 @@ final class StatusCommand extends Question {
         return true;
     }
 
-    static List<String> lines(StatusReply status) {
+    private static List<String> health(StatusReply status) {
         var lines = new ArrayList<String>();
-        lines.add("node " + status.node() + ", data path " + status.dataPath() + ", "
-                + (status.waiting().isEmpty()
-                        ? "everything is up"
-                        : status.waiting().size() + " waiting"));
-        status.waiting().forEach(each -> lines.add("  " + each.what() + ": " + each.why()));
+        lines.add("node " + status.node() + ", data path " + status.dataPath() + ", " + summary(status.problems()));
+        status.problems().forEach(each -> lines.add("  " + each.subject() + ": " + each.detail()));
+        return lines;
+    }
+
+    private static String summary(List<Problem> problems) {
+        if (problems.isEmpty()) {
+            return "everything is up";
+        }
+        if (problems.stream().allMatch(each -> each.kind().equals(Problem.WAITING))) {
+            return problems.size() + " waiting";
+        }
+        return problems.size() == 1 ? "1 problem" : problems.size() + " problems";
+    }
+
+    static List<String> lines(StatusReply status) {
+        var lines = new ArrayList<>(health(status));
         addPeers(lines, status.peers());
         status.networks().forEach(network -> addNetwork(lines, network));
         addServices(lines, status.services());

@@ -71,6 +71,7 @@ class ArchitectureTest {
             "NodeCluster",
             "NodeContext",
             "NodeNetworks",
+            "NodeProblems",
             "NetworkPeers",
             "NodePeers",
             "OverlayNetwork",

@@ -6,10 +6,12 @@ import io.dunlin.cli.control.ControlDesk;
 import io.dunlin.cli.control.NodeUnderControl;
 import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +37,19 @@ class MetricsPortTest extends NodeUnderControl {
                     .contains("\ndunlin_underlay_sent_bytes_total 0\n")
                     .endsWith("\n# EOF\n");
             assertThat(get(metrics.resolve("/")).statusCode()).isEqualTo(404);
+            assertThat(statusLine(metrics, "localhost:" + metrics.getPort())).contains(" 200 ");
+            assertThat(statusLine(metrics, "rebound.example"))
+                    .as("DNS rebinding")
+                    .contains(" 403 ");
+        }
+    }
+
+    private static String statusLine(URI uri, String host) throws IOException {
+        try (var socket = new Socket(uri.getHost(), uri.getPort())) {
+            String request = "GET " + uri.getPath() + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return answer.lines().findFirst().orElse("");
         }
     }
 

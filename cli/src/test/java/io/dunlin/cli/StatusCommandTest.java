@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.cli.control.KeysReply;
 import io.dunlin.cli.control.ServicesReply;
 import io.dunlin.cli.control.StatusReply;
+import io.dunlin.node.Problem;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -44,11 +45,15 @@ class StatusCommandTest {
                 List.of(backend),
                 List.of(web),
                 new KeysReply(3, "2026-01-31T12:00:00Z", List.of(), 1),
-                List.of(new StatusReply.Waiting("endpoint web.2 of backend", "process 7 does not run")));
+                List.of(new StatusReply.Waiting("endpoint web.2 of backend", "process 7 does not run")),
+                List.of(
+                        new Problem(Problem.WAITING, "endpoint web.2 of backend", "process 7 does not run"),
+                        new Problem(Problem.NODE, "node long-name", "down")));
 
         assertThat(StatusCommand.lines(status)).containsExactly("""
-                node host1, data path 192.168.39.1 port 4789, 1 waiting
+                node host1, data path 192.168.39.1 port 4789, 2 problems
                   endpoint web.2 of backend: process 7 does not run
+                  node long-name: down
                 PEER        STATE    DATA PATH       PACKETS   LAST CONTACT           ENDPOINTS
                 host2       alive    192.168.39.2    open      2026-01-31T11:00:00Z   1
                 long-name   failed   192.168.39.30   unknown   never                  0
@@ -67,7 +72,7 @@ class StatusCommandTest {
                 .mapToObj(i -> new StatusReply.Place("e" + i, "host1", List.of(), "in memory"))
                 .toList();
         var network = new StatusReply.Network("n", 1, List.of(), 1450, false, false, many);
-        var status = new StatusReply("host1", "", List.of(), List.of(network), List.of(), null, List.of());
+        var status = new StatusReply("host1", "", List.of(), List.of(network), List.of(), null, List.of(), List.of());
 
         assertThat(StatusCommand.lines(status))
                 .hasSize(25)

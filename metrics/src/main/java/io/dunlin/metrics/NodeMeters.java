@@ -63,6 +63,13 @@ final class NodeMeters {
                                 + " keys.",
                         NONE,
                         (now, series) -> series.add(now.node().waitsFor().size())),
+                Meter.gauge(
+                        "dunlin_problems",
+                        "",
+                        "Problems in the node's health report; 0 means healthy. \"overlay-node status\" lists them.",
+                        NONE,
+                        (now, series) ->
+                                series.add(now.node().health().problems().size())),
                 Meter.counter(
                         "dunlin_failures",
                         "",

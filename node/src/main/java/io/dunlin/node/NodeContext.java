@@ -104,7 +104,7 @@ final class NodeContext {
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
         this.entropy = entropy;
-        this.errors = new ErrorLog(config.name());
+        this.errors = new ErrorLog(config.name(), nanoClock);
         var refusals = new Refusals(config.name());
         this.services =
                 new KnownServices(config.name(), nanoClock, refusals, errors, this::sweepFlows, whenServicesChange);

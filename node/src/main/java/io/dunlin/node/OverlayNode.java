@@ -50,6 +50,7 @@ public final class OverlayNode implements AutoCloseable {
     private final NodeContext context;
     private final Endings endings = new Endings();
     private final HealthChecks health;
+    private final NodeHealth report = new NodeHealth();
 
     /** Under the lock. */
     private final NodeNetworks networks;
@@ -148,6 +149,11 @@ public final class OverlayNode implements AutoCloseable {
                     context.lock(), HealthChecks.time(config.name()), HealthChecks.questions(), context.errors());
             endings.add(Endings.Part.HEALTH, health::stop);
             this.cluster = new NodeCluster(context, endings, managers, ENTROPY.get(), this::derive);
+            report.include(new NodeProblems(
+                    this,
+                    context.errors(),
+                    managers == null ? _ -> false : managers::isRemoved,
+                    System::currentTimeMillis));
             cluster.start(this::learn);
         } catch (IOException | RuntimeException e) {
             endings.run();
@@ -336,6 +342,11 @@ public final class OverlayNode implements AutoCloseable {
         synchronized (context.lock()) {
             return networks.all();
         }
+    }
+
+    /** Returns the node's health report. */
+    public NodeHealth health() {
+        return report;
     }
 
     /** What it has done so far. */

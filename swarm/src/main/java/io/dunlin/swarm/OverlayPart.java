@@ -3,6 +3,7 @@ package io.dunlin.swarm;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.swarm.health.SwarmProblems;
 import io.dunlin.swarm.overlay.ServiceKeeper;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmServices;
@@ -50,6 +51,7 @@ final class OverlayPart implements Closeable {
         this.tasks = new TaskKeeper(part, host, runners, HostRoom.get(), joined, lines);
         this.leader = new TaskLeader(part, host, node, lines);
         this.end = end;
+        node.health().include(new SwarmProblems(part, host, node));
     }
 
     OverlayNode node() {

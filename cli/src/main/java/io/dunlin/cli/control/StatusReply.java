@@ -6,6 +6,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
+import io.dunlin.node.Problem;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param services that it knows in them
  * @param keys of encrypted networks; null without a cluster that gossips encrypted
  * @param waiting what is wanted and not up, and why
+ * @param problems the node's health report, which includes what is waiting
  */
 public record StatusReply(
         String node,
@@ -32,12 +34,15 @@ public record StatusReply(
         List<Network> networks,
         List<ServicesReply.Service> services,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable KeysReply keys,
-        List<Waiting> waiting) {
+        List<Waiting> waiting,
+        List<Problem> problems) {
     public StatusReply {
         peers = List.copyOf(peers);
         networks = List.copyOf(networks);
         services = List.copyOf(services);
         waiting = List.copyOf(waiting);
+        // A node of release 0.2.0 or older sends no such list.
+        problems = problems == null ? waiting.stream().map(Waiting::problem).toList() : List.copyOf(problems);
     }
 
     /**
@@ -135,7 +140,11 @@ public record StatusReply(
     }
 
     /** Something that is wanted and not up. */
-    public record Waiting(String what, String why) {}
+    public record Waiting(String what, String why) {
+        public Problem problem() {
+            return new Problem(Problem.WAITING, what, why);
+        }
+    }
 
     private static List<String> texts(List<IpAddress> addresses) {
         return addresses.stream().map(IpAddress::toString).toList();
@@ -150,6 +159,7 @@ public record StatusReply(
                 networks.stream().map(each -> Network.of(node.name(), each)).toList(),
                 services,
                 node.keys().map(KeysReply::of).orElse(null),
-                waiting);
+                waiting,
+                node.health().problems());
     }
 }

@@ -1,16 +1,39 @@
 package io.dunlin.cli.swarm;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.cli.control.Columns;
+import io.dunlin.node.Problem;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmRole;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** The nodes of a swarm, as they travel. */
-public record NodesReply(List<Node> nodes) {
+/**
+ * The JSON form of a swarm's nodes.
+ *
+ * @param problems the health report of the manager that was asked; null in answers about single nodes
+ */
+public record NodesReply(
+        List<Node> nodes,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Problem> problems) {
     public NodesReply {
         nodes = List.copyOf(nodes);
+        problems = problems == null ? null : List.copyOf(problems);
+    }
+
+    public NodesReply(List<Node> nodes) {
+        this(nodes, null);
+    }
+
+    /** Returns one line for each problem. */
+    public List<String> warnings() {
+        return problems == null
+                ? List.of()
+                : problems.stream()
+                        .map(each -> "warning: " + each.subject() + ": " + each.detail())
+                        .toList();
     }
 
     /**

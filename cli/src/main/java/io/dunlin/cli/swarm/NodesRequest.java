@@ -3,11 +3,12 @@ package io.dunlin.cli.swarm;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.cli.control.Request;
 import io.dunlin.cli.control.RequestFields;
+import io.dunlin.node.NodeHealth;
 import io.dunlin.swarm.Swarm;
 import java.io.IOException;
 
 /** The nodes of the swarm, or one of them. */
-record NodesRequest(Swarm swarm) implements Request {
+record NodesRequest(Swarm swarm, NodeHealth health) implements Request {
     @Override
     public String name() {
         return "nodes";
@@ -28,9 +29,11 @@ record NodesRequest(Swarm swarm) implements Request {
         String node = new RequestFields(request, "ask", "node").text("node");
         return Answer.of(
                 node == null
-                        ? new NodesReply(swarm.members().stream()
-                                .map(NodesReply.Node::of)
-                                .toList())
+                        ? new NodesReply(
+                                swarm.members().stream()
+                                        .map(NodesReply.Node::of)
+                                        .toList(),
+                                health.problems())
                         : NodesReply.of(swarm.member(node)));
     }
 }

@@ -17,6 +17,7 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.swarm.health.SwarmProblems;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
@@ -91,6 +92,7 @@ record SwarmNode(Membership membership, Host host, SwarmPlace place, SwarmGossip
                 this::isThere,
                 host,
                 lines);
+        node.health().include(new SwarmProblems(membership, host, node));
         var trouble = new SwarmTrouble(membership, host, lines);
         var replies = new KeptReplies(networks);
         var participation = new WhileUsed(services);
@@ -116,7 +118,7 @@ record SwarmNode(Membership membership, Host host, SwarmPlace place, SwarmGossip
                                 new SecretsRequest(swarm),
                                 new CreateSecretRequest(swarm),
                                 new RemoveSecretRequest(swarm),
-                                new NodesRequest(swarm),
+                                new NodesRequest(swarm, node.health()),
                                 new UpdateNodeRequest(swarm),
                                 new RemoveNodeRequest(swarm))
                         .<Request>map(SwarmAnswers::new)

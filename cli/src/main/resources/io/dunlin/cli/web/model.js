@@ -1,7 +1,5 @@
 // Makes what the page shows out of the answers to "status" and "stats". Nothing here knows the page.
 
-import {counted} from './text.js';
-
 const COLOURS = 8;
 
 /**
@@ -53,7 +51,7 @@ export function model(status, stats, before, now) {
     socket: stats.socket,
   };
   result.rates = rates(result, before);
-  result.troubles = troubles(status, stats, result);
+  result.troubles = troubles(status);
   return result;
 }
 
@@ -119,36 +117,11 @@ function rates(now, before) {
   };
 }
 
-/** What somebody should look at, the worst first. */
-function troubles(status, stats, now) {
-  const found = [];
-  for (const peer of status.peers) {
-    if (peer.state === 'failed') {
-      found.push({level: 'bad', what: peer.name, why: 'does not answer'});
-    } else if (peer.packets === 'blocked') {
-      found.push({level: 'bad', what: peer.name, why: 'gossip gets through, and packets of workloads do not: look at the UDP port of the data path'});
-    } else if (peer.state === 'suspect') {
-      found.push({level: 'poor', what: peer.name, why: 'has not answered for a while'});
-    }
-  }
-  for (const service of now.services) {
-    const sick = service.backends.filter(backend => backend.state === 'unhealthy').length;
-    if (service.backends.length > 0 && service.healthy === 0) {
-      found.push({level: 'bad', what: service.key, why: 'no backend is healthy'});
-    } else if (sick > 0) {
-      found.push({level: 'poor', what: service.key, why: counted(sick, 'backend is', 'backends are') + ' unhealthy'});
-    }
-  }
-  for (const waiting of status.waiting) {
-    found.push({level: 'poor', what: waiting.what, why: waiting.why});
-  }
-  if (status.keys?.waitingFor.length) {
-    found.push({level: 'poor', what: 'keys', why: 'wait for ' + status.keys.waitingFor.join(', ')});
-  }
-  for (const [error, count] of Object.entries(stats.errors)) {
-    found.push({level: 'poor', what: counted(count, 'failure'), why: error});
-  }
-  return found.sort((one, other) => (one.level === 'bad' ? 0 : 1) - (other.level === 'bad' ? 0 : 1));
+/** The node's health report, the worst first. */
+function troubles(status) {
+  return status.problems
+    .map(problem => ({level: problem.kind === 'waiting' ? 'poor' : 'bad', what: problem.subject, why: problem.detail}))
+    .sort((one, other) => (one.level === 'bad' ? 0 : 1) - (other.level === 'bad' ? 0 : 1));
 }
 
 /** Whether an item has each word of a search somewhere. */

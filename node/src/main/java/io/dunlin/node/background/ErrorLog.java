@@ -3,27 +3,44 @@ package io.dunlin.node.background;
 import static io.dunlin.node.background.NodeLog.LOG;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
- * Failures at run time, each kept once with how often it happened, and logged the first time only. Any thread. Recording one never fails: where there
- * is no memory to write it down, it counts among the {@value #REST}.
+ * A node's run-time failures. Each distinct one is logged once and counted, and those that repeat or last are {@linkplain #current() part of the health report}.
+ * Thread-safe. Recording never fails: without the memory to describe a failure, it is counted among the {@value #REST}.
  */
 public final class ErrorLog {
-    /** What differs more often than this has something in its text that it should not. */
+    /** More distinct failures than this mean that a message contains something that varies. */
     private static final int DISTINCT = 64;
+
+    /** How long after its last occurrence a repeated failure still counts as current. */
+    private static final Duration CURRENT = Duration.ofMinutes(1);
 
     private static final String REST = "further errors";
     private final String node;
-    private final Map<String, Long> counts = new LinkedHashMap<>();
+    private final LongSupplier nanoClock;
+    private final Map<String, Failure> failures = new LinkedHashMap<>();
+    private final Map<String, String> conditions = new LinkedHashMap<>(); // guarded by failures
     private final AtomicLong unwritten = new AtomicLong();
 
+    /** A distinct failure, with the description and time of its last occurrence. */
+    private record Failure(String what, String why, long count, long nanos) {}
+
     public ErrorLog(String node) {
-        this.node = node;
+        this(node, System::nanoTime);
     }
 
+    public ErrorLog(String node, LongSupplier nanoClock) {
+        this.node = node;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Records one occurrence of a failure. */
     public void record(String what, Throwable error) {
         try {
             write(what, error);
@@ -34,10 +51,13 @@ public final class ErrorLog {
 
     private void write(String what, Throwable error) {
         String line = what + ": " + error;
+        long now = nanoClock.getAsLong();
         boolean first;
-        synchronized (counts) {
-            String key = counts.containsKey(line) || counts.size() < DISTINCT ? line : REST;
-            first = counts.merge(key, 1L, Long::sum) == 1;
+        synchronized (failures) {
+            String key = failures.containsKey(line) || failures.size() < DISTINCT ? line : REST;
+            Failure before = failures.get(key);
+            first = before == null;
+            failures.put(key, new Failure(what, describe(error), before == null ? 1 : before.count() + 1, now));
         }
         if (first && error instanceof IOException) {
             LOG.warn(
@@ -51,9 +71,51 @@ public final class ErrorLog {
         }
     }
 
+    private static String describe(Throwable error) {
+        return error instanceof IOException
+                ? Objects.requireNonNullElse(error.getMessage(), error.toString())
+                : error.toString();
+    }
+
+    /**
+     * Reports a condition that lasts until it is {@linkplain #clear cleared}. It is logged when it begins.
+     *
+     * @param what identifies the condition, and is shown as its subject; one of a bounded set
+     */
+    public void raise(String what, String why) {
+        boolean isNew;
+        synchronized (failures) {
+            isNew = conditions.put(what, why) == null;
+        }
+        if (isNew) {
+            LOG.warn("node {}: {}: {}", node, what, why);
+        }
+    }
+
+    /** Ends a condition. Has no effect if it was not {@linkplain #raise raised}. */
+    public void clear(String what) {
+        synchronized (failures) {
+            conditions.remove(what);
+        }
+    }
+
+    /** Returns the raised conditions, and the failures that have occurred repeatedly and within the last minute: the cause of each, by subject. */
+    public Map<String, String> current() {
+        long now = nanoClock.getAsLong();
+        synchronized (failures) {
+            var current = new LinkedHashMap<>(conditions);
+            failures.values().stream()
+                    .filter(each -> each.count() > 1 && now - each.nanos() < CURRENT.toNanos())
+                    .forEach(each -> current.putIfAbsent(each.what(), each.why() + " (" + each.count() + " times)"));
+            return current;
+        }
+    }
+
+    /** Returns how often each failure has occurred since the node started. */
     public Map<String, Long> snapshot() {
-        synchronized (counts) {
-            var all = new LinkedHashMap<>(counts);
+        synchronized (failures) {
+            var all = new LinkedHashMap<String, Long>();
+            failures.forEach((line, failure) -> all.put(line, failure.count()));
             if (unwritten.get() > 0) {
                 all.merge(REST, unwritten.get(), Long::sum);
             }

@@ -112,10 +112,15 @@ public final class DataPath implements AutoCloseable {
         this.worker = new Worker(number == 0 ? node : node + "-" + number, poller, nanoClock, alarms, errors);
         worker.start();
         try {
-            worker.add(
-                    "underlay socket",
-                    underlay,
-                    turn(inboundBatch, now -> inbound.run(table.getAcquire(), trace, now)));
+            worker.add("underlay socket", underlay, turn(inboundBatch, now -> {
+                try {
+                    return inbound.run(table.getAcquire(), trace, now);
+                } catch (IOException e) {
+                    // The worker gives up on the socket, so this failure never repeats.
+                    errors.raise("data path", "its socket failed (" + e.getMessage() + "): restart the node");
+                    throw e;
+                }
+            }));
         } catch (IOException | RuntimeException e) {
             close();
             throw e;

@@ -3,11 +3,33 @@ package io.dunlin.node.background;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ErrorLogTest {
-    private final ErrorLog errors = new ErrorLog("test");
+    private long now;
+    private final ErrorLog errors = new ErrorLog("test", () -> now);
+
+    @Test
+    void aFailureIsCurrentWhileItRepeats() {
+        errors.record("disk", new IOException("full"));
+        assertThat(errors.current()).isEmpty();
+        errors.record("disk", new IOException("full"));
+        now += Duration.ofSeconds(59).toNanos();
+        assertThat(errors.current()).containsExactlyEntriesOf(Map.of("disk", "full (2 times)"));
+        now += Duration.ofSeconds(1).toNanos();
+        assertThat(errors.current()).isEmpty();
+    }
+
+    @Test
+    void aConditionIsCurrentUntilItIsCleared() {
+        errors.raise("disk", "full");
+        now += Duration.ofDays(1).toNanos();
+        assertThat(errors.current()).containsExactlyEntriesOf(Map.of("disk", "full"));
+        errors.clear("disk");
+        assertThat(errors.current()).isEmpty();
+    }
 
     @Test
     void keepsAFailureOnceWithItsNumber() {

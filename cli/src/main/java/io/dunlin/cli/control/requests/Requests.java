@@ -1,6 +1,7 @@
 package io.dunlin.cli.control.requests;
 
 import io.dunlin.cli.control.Request;
+import io.dunlin.cli.control.StatusReply;
 import io.dunlin.cli.upkeep.FileReload;
 import io.dunlin.node.OverlayNode;
 import java.util.List;
@@ -10,7 +11,7 @@ public final class Requests {
     private Requests() {}
 
     /**
-     * The requests to this node.
+     * Returns the requests to this node, and adds what its configuration is waiting for to its health report.
      *
      * @param reload of its file
      * @param mayReveal whether a client may see keys
@@ -18,6 +19,10 @@ public final class Requests {
     public static List<Request> of(OverlayNode node, FileReload reload, boolean mayReveal) {
         var services = new NamedServices(node, reload.networks());
         var kept = new KeptReplies(reload.networks());
+        node.health()
+                .include(() -> StatusRequest.waiting(reload.networks()).stream()
+                        .map(StatusReply.Waiting::problem)
+                        .toList());
         return List.of(
                 new StatusRequest(node, reload.networks(), services),
                 new StatsRequest(node),

@@ -5,6 +5,7 @@ import io.dunlin.cli.control.Request;
 import io.dunlin.cli.control.StatusReply;
 import io.dunlin.cli.upkeep.KeptNetworks;
 import io.dunlin.node.OverlayNode;
+import java.util.List;
 
 /** How the node is. */
 record StatusRequest(OverlayNode node, KeptNetworks kept, NamedServices services) implements Request {
@@ -25,11 +26,12 @@ record StatusRequest(OverlayNode node, KeptNetworks kept, NamedServices services
 
     @Override
     public Answer answer(JsonNode request) {
-        return Answer.of(StatusReply.of(
-                node,
-                services.all().services(),
-                kept.waiting().stream()
-                        .map(each -> new StatusReply.Waiting(each.what(), each.why()))
-                        .toList()));
+        return Answer.of(StatusReply.of(node, services.all().services(), waiting(kept)));
+    }
+
+    static List<StatusReply.Waiting> waiting(KeptNetworks kept) {
+        return kept.waiting().stream()
+                .map(each -> new StatusReply.Waiting(each.what(), each.why()))
+                .toList();
     }
 }

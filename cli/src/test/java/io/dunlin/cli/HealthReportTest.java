@@ -1,0 +1,68 @@
+package io.dunlin.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.cli.control.NodeUnderControl;
+import io.dunlin.metrics.Exposition;
+import io.dunlin.metrics.TextFormat;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.Problem;
+import io.dunlin.node.upkeep.KeptEndpoint;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** {@code status} and the metrics show the node's one list of problems. */
+class HealthReportTest extends NodeUnderControl {
+    private record Result(int exitCode, String output) {}
+
+    private Result status(String flag) {
+        var out = new StringWriter();
+        int exitCode = new CommandLine(new StatusCommand())
+                .setOut(new PrintWriter(out, true))
+                .execute("--control", path.toString(), flag);
+        return new Result(exitCode, out.toString());
+    }
+
+    private String metrics() {
+        return new Exposition(node).text(TextFormat.PROMETHEUS);
+    }
+
+    @Test
+    void checkExitsWithOneExactlyWhileThereIsAProblem() {
+        var problems = new AtomicReference<>(List.of(new Problem(Problem.QUORUM, "swarm", "no quorum")));
+        node.health().include(problems::getPlain);
+        assertThat(status("--check").exitCode()).isOne();
+        assertThat(status("--check").output()).endsWith(", 1 problem\n  swarm: no quorum\n");
+        assertThat(status("--json").exitCode()).as("without --check").isZero();
+        assertThat(status("--json").output()).contains("\"problems\"", "\"quorum\"");
+        assertThat(metrics()).contains("\ndunlin_problems 1\n");
+
+        problems.set(List.of());
+        assertThat(status("--check").exitCode()).isZero();
+        assertThat(status("--check").output()).endsWith(", everything is up\n");
+        assertThat(metrics()).contains("\ndunlin_problems 0\n");
+    }
+
+    @Test
+    void anEndpointThatIsNotUpIsAProblem() {
+        EndpointSpec late = EndpointSpec.named("late").namespace("/run/netns/dunlin-none");
+        upkeep.keep(new KeptEndpoint(late, () -> () -> {}, _ -> {}), "endpoint late")
+                .settled()
+                .join();
+        assertThat(status("--check").exitCode()).isOne();
+        assertThat(status("--check").output()).contains("1 waiting\n  endpoint late: namespace");
+    }
+
+    @Test
+    void aCheckThatThrowsDoesNotPassAsHealthy() {
+        node.health().include(() -> {
+            throw new IllegalStateException("broken check");
+        });
+        assertThat(status("--check").exitCode()).isOne();
+        assertThat(status("--check").output()).contains("broken check");
+    }
+}

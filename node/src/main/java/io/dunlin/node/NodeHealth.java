@@ -1,0 +1,52 @@
+package io.dunlin.node;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+
+/**
+ * The one list of a node's problems, which the {@code status} command, the web page, the metrics and {@code node ls} all read. Thread-safe.
+ *
+ * <p>Nothing is cached: each call asks every source, so a problem disappears as soon as its cause does.
+ *
+ * @see OverlayNode#health()
+ */
+public final class NodeHealth {
+    private final List<Supplier<List<Problem>>> sources = new CopyOnWriteArrayList<>();
+
+    NodeHealth() {}
+
+    /** Returns what is wrong right now, at most one problem for each kind and subject. The list is empty if the node is healthy. */
+    public List<Problem> problems() {
+        var problems = new ArrayList<Problem>();
+        var seen = new HashSet<List<String>>();
+        // Later sources belong to higher layers, which know more about the same subject.
+        for (Supplier<List<Problem>> source : List.copyOf(sources).reversed()) {
+            for (Problem problem : ask(source)) {
+                if (seen.add(List.of(problem.kind(), problem.subject()))) {
+                    problems.add(problem);
+                }
+            }
+        }
+        return List.copyOf(problems);
+    }
+
+    /**
+     * Adds a source of problems for the rest of the node's life.
+     *
+     * @param source called for each report, on the thread that asks for it. If it throws, the exception is reported as a problem
+     */
+    public void include(Supplier<List<Problem>> source) {
+        sources.add(source);
+    }
+
+    private static List<Problem> ask(Supplier<List<Problem>> source) {
+        try {
+            return source.get();
+        } catch (RuntimeException e) {
+            return List.of(new Problem(Problem.ERROR, "health report", "a check failed: " + e));
+        }
+    }
+}

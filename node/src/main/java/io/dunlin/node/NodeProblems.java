@@ -1,0 +1,87 @@
+package io.dunlin.node;
+
+import io.dunlin.lb.Backend;
+import io.dunlin.node.background.ErrorLog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The problems that a node can see by itself, with or without managers.
+ *
+ * @param isRemoved tells whether a swarm has removed a node. Gossip remembers such a node as failed for an hour
+ * @param wallClock milliseconds since 1970
+ */
+record NodeProblems(OverlayNode node, ErrorLog errors, Predicate<String> isRemoved, LongSupplier wallClock)
+        implements Supplier<List<Problem>> {
+    /** A key rotation normally takes seconds. */
+    private static final Duration ROTATION_OVERDUE = Duration.ofMinutes(1);
+
+    @Override
+    public List<Problem> get() {
+        var problems = new ArrayList<Problem>();
+        node.peers().all().stream()
+                .filter(peer -> !isRemoved.test(peer.name()))
+                .forEach(peer -> ofPeer(peer).ifPresent(problems::add));
+        for (OverlayNetwork network : node.networks()) {
+            network.services()
+                    .all()
+                    .forEach(service -> ofService(network, service).ifPresent(problems::add));
+        }
+        List<String> awaited = node.waitsFor();
+        if (!awaited.isEmpty()) {
+            problems.add(
+                    new Problem(Problem.WAITING, "this node", "waiting for " + String.join(", and for ", awaited)));
+        }
+        node.keys().flatMap(this::ofKeys).ifPresent(problems::add);
+        errors.current().forEach((what, why) -> problems.add(new Problem(Problem.ERROR, what, why)));
+        return problems;
+    }
+
+    private static Optional<Problem> ofPeer(PeerStatus peer) {
+        String subject = "node " + peer.name();
+        if (peer.state() == PeerStatus.State.FAILED) {
+            return Optional.of(new Problem(Problem.NODE, subject, "down: it does not answer gossip"));
+        }
+        if (peer.path().state() == PeerPath.State.BLOCKED) {
+            return Optional.of(new Problem(
+                    Problem.NODE,
+                    subject,
+                    "gossip gets through, but workload traffic does not: check the UDP port of the data path"));
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Problem> ofService(OverlayNetwork network, ServiceStatus service) {
+        long unhealthy = service.backends().stream()
+                .filter(backend -> backend.state() == Backend.State.UNHEALTHY)
+                .count();
+        boolean isServing = service.backends().stream().anyMatch(backend -> backend.state() == Backend.State.HEALTHY);
+        if (unhealthy == 0 && (isServing || service.backends().isEmpty())) {
+            return Optional.empty();
+        }
+        return Optional.of(new Problem(
+                Problem.SERVICE,
+                "service " + network.spec().name() + "/" + service.spec().name(),
+                isServing
+                        ? unhealthy + " of " + service.backends().size() + " backends are unhealthy"
+                        : "no backend is healthy"));
+    }
+
+    private Optional<Problem> ofKeys(KeysStatus keys) {
+        if (keys.epoch() == 0 || keys.waitingFor().isEmpty()) {
+            return Optional.empty();
+        }
+        Instant began = keys.due().minus(node.config().keys().rotation().interval());
+        if (began.plus(ROTATION_OVERDUE).isAfter(Instant.ofEpochMilli(wallClock.getAsLong()))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Problem(Problem.WAITING, "key rotation", "waiting for " + String.join(", ", keys.waitingFor())));
+    }
+}

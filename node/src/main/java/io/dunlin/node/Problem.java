@@ -1,0 +1,31 @@
+package io.dunlin.node;
+
+/**
+ * Something that is wrong with a node or its cluster right now. A node is healthy if it has {@linkplain NodeHealth#problems() none}.
+ *
+ * @param kind a stable word for scripts and alerts: one of the constants of this type, to which later versions may add
+ * @param subject what is affected, such as {@code service web}
+ * @param detail the cause and, where there is one, the remedy; its wording may change
+ */
+public record Problem(String kind, String subject, String detail) {
+    /** Another node is down, unknown or not reachable on the data path. */
+    public static final String NODE = "node";
+
+    /** A manager is stopped or unreachable, or this node has lost contact with the managers. */
+    public static final String MANAGER = "manager";
+
+    /** Too few managers are reachable to commit changes. */
+    public static final String QUORUM = "quorum";
+
+    /** A service is below its replica count, has unhealthy backends or cannot be scheduled. */
+    public static final String SERVICE = "service";
+
+    /** A rolling update is paused. */
+    public static final String UPDATE = "update";
+
+    /** Something that is configured is not up yet. */
+    public static final String WAITING = "waiting";
+
+    /** An internal error lasts or repeats. */
+    public static final String ERROR = "error";
+}

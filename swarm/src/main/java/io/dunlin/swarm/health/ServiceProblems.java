@@ -1,0 +1,99 @@
+package io.dunlin.swarm.health;
+
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.cluster.tasks.Observed;
+import io.dunlin.cluster.tasks.ServiceTasks;
+import io.dunlin.cluster.tasks.TaskPlanner;
+import io.dunlin.node.Problem;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Compares each service's tasks with its desired state. The report is also served on the web page, so it never quotes what a task says about its failure, which may
+ * contain the task's output; it refers to {@code service ps} instead.
+ */
+final class ServiceProblems {
+    /** A new task that has not started after this long holds up its rolling update. */
+    private static final Duration STUCK = Duration.ofMinutes(1);
+
+    private ServiceProblems() {}
+
+    /** @param down the ids of the nodes that are down. Their tasks do not count as running, whatever they last reported */
+    static List<Problem> of(ClusterState state, Set<String> down, long nowMillis) {
+        Map<String, List<TaskEntry>> tasks =
+                state.tasks().stream().filter(TaskEntry::isWanted).collect(Collectors.groupingBy(TaskEntry::service));
+        Map<String, String> unplaced =
+                TaskPlanner.plan(state, Observed.NOTHING, () -> "", nowMillis).waiting();
+        var problems = new ArrayList<Problem>();
+        for (ServiceEntry service : state.services()) {
+            if (!service.hasTasks()) {
+                continue;
+            }
+            String network =
+                    state.network(service.network()).map(NetworkEntry::name).orElse(service.network());
+            String subject = "service " + network + "/" + service.name();
+            String hint = "see \"overlay-node service ps " + service.name() + "\"";
+            Optional<String> cause = Optional.ofNullable(unplaced.get(service.id()));
+            List<TaskEntry> own = tasks.getOrDefault(service.id(), List.of());
+            ServiceTasks desired;
+            try {
+                desired = ServiceTasks.of(service);
+            } catch (IllegalArgumentException e) {
+                problems.add(new Problem(
+                        Problem.SERVICE, subject, cause.orElse("its settings cannot be read: " + e.getMessage())));
+                continue;
+            }
+            shortfall(desired, own, down)
+                    .ifPresent(text ->
+                            problems.add(new Problem(Problem.SERVICE, subject, text + ": " + cause.orElse(hint))));
+            pause(desired, own, cause, nowMillis)
+                    .ifPresent(text -> problems.add(new Problem(
+                            Problem.UPDATE, subject, "the rolling update is paused, because " + text + ": " + hint)));
+        }
+        return problems;
+    }
+
+    private static Optional<String> shortfall(ServiceTasks desired, List<TaskEntry> tasks, Set<String> down) {
+        long running = slots(tasks.stream()
+                .filter(task -> task.isRunning() && !down.contains(task.node()))
+                .toList());
+        // A global service that no node accepts is not running anywhere.
+        long replicas = desired.isOnEveryNode() ? Math.max(1, slots(tasks)) : desired.replicas();
+        return running < replicas
+                ? Optional.of(running + " of " + replicas + " replicas are running")
+                : Optional.empty();
+    }
+
+    /** An old task and its replacement share a slot, or a node if the service is global. */
+    private static long slots(List<TaskEntry> tasks) {
+        return tasks.stream()
+                .map(task -> task.slot() == 0 ? task.node() : Integer.toString(task.slot()))
+                .distinct()
+                .count();
+    }
+
+    private static Optional<String> pause(
+            ServiceTasks desired, List<TaskEntry> tasks, Optional<String> unplaced, long nowMillis) {
+        List<TaskEntry> updated =
+                tasks.stream().filter(task -> task.run().equals(desired.run())).toList();
+        if (updated.size() == tasks.size()) {
+            return Optional.empty();
+        }
+        if (updated.stream().anyMatch(task -> task.phase() == TaskPhase.FAILED)) {
+            return Optional.of("a new task fails");
+        }
+        if (updated.stream().anyMatch(task -> !task.isRunning() && nowMillis - task.sinceMillis() > STUCK.toMillis())) {
+            return Optional.of("a new task does not start");
+        }
+        return unplaced.map(_ -> "no node accepts a new task");
+    }
+}

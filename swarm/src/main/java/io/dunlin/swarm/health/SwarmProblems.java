@@ -1,0 +1,127 @@
+package io.dunlin.swarm.health;
+
+import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.NodeView;
+import io.dunlin.cluster.state.Role;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
+import io.dunlin.node.Problem;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The problems of a swarm as one of its nodes sees them. A worker knows only whether it is in contact; a manager also knows the quorum, all nodes and all services. */
+public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) implements Supplier<List<Problem>> {
+    private static final String SELF = "this node";
+
+    @Override
+    public List<Problem> get() {
+        var problems = new ArrayList<Problem>();
+        String trouble = part.trouble();
+        if (!trouble.isEmpty()) {
+            problems.add(new Problem(Problem.MANAGER, SELF, trouble));
+        }
+        Set<String> peers = node.peers().all().stream()
+                .filter(peer -> peer.state() != PeerStatus.State.FAILED)
+                .map(PeerStatus::name)
+                .collect(Collectors.toSet());
+        Optional<? extends Agreement> manager = part.manager();
+        if (manager.isPresent()) {
+            problems.addAll(ofManager(manager.get(), peers));
+        } else {
+            part.news().ifPresent(news -> problems.addAll(ofWorker(news.view(), peers)));
+        }
+        return problems;
+    }
+
+    private List<Problem> ofWorker(NodeView view, Set<String> peers) {
+        var problems = new ArrayList<Problem>();
+        if (view.seat() > 0) {
+            problems.add(new Problem(Problem.MANAGER, SELF, "it is a manager, but its manager is not running"));
+        }
+        if (peers.isEmpty() && view.managers().stream().anyMatch(id -> !id.equals(part.node()))) {
+            problems.add(
+                    new Problem(
+                            Problem.NODE,
+                            SELF,
+                            "no other node answers gossip, so the managers consider this node down: check the gossip port, UDP and TCP"));
+        }
+        return problems;
+    }
+
+    private List<Problem> ofManager(Agreement manager, Set<String> peers) {
+        Collection<String> silent = manager.silent();
+        boolean hasLeader = manager.leader().isPresent();
+        try {
+            return manager.read(state -> {
+                var problems = new ArrayList<>(ofQuorum(state, silent, hasLeader));
+                problems.addAll(ofNodes(state, peers));
+                Set<String> down =
+                        down(state, peers).stream().map(NodeEntry::id).collect(Collectors.toSet());
+                problems.addAll(ServiceProblems.of(state, down, host.clock().millis()));
+                return problems;
+            });
+        } catch (IOException e) {
+            return List.of(new Problem(Problem.MANAGER, SELF, "its manager does not answer: " + e.getMessage()));
+        }
+    }
+
+    /** @param silent the ids of the managers that this one does not hear */
+    static List<Problem> ofQuorum(ClusterState state, Collection<String> silent, boolean hasLeader) {
+        List<NodeEntry> managers = state.nodes().stream()
+                .filter(each -> each.role() == Role.MANAGER)
+                .toList();
+        List<NodeEntry> missing =
+                managers.stream().filter(each -> silent.contains(each.id())).toList();
+        int needed = managers.size() / 2 + 1;
+        int reachable = managers.size() - missing.size();
+        var problems = new ArrayList<Problem>();
+        if (reachable < needed) {
+            problems.add(new Problem(
+                    Problem.QUORUM,
+                    "swarm",
+                    "no quorum: " + needed + " of " + managers.size() + " managers are needed, and " + reachable
+                            + " can be reached. Changes are refused; running workloads are not affected"));
+        } else if (!hasLeader) {
+            problems.add(new Problem(Problem.QUORUM, "swarm", "no quorum: the managers have not elected a leader"));
+        }
+        missing.forEach(each -> problems.add(new Problem(
+                Problem.MANAGER, "manager " + each.name(), "unreachable: check \"overlay-node status\" on that host")));
+        return problems;
+    }
+
+    private List<Problem> ofNodes(ClusterState state, Set<String> peers) {
+        var problems = new ArrayList<Problem>();
+        down(state, peers)
+                .forEach(each -> problems.add(new Problem(
+                        Problem.NODE,
+                        "node " + each.name(),
+                        "down: start it, or remove it with \"overlay-node node rm " + each.name() + "\"")));
+        Set<String> known = state.nodes().stream().map(NodeEntry::name).collect(Collectors.toSet());
+        peers.stream()
+                .filter(name -> !known.contains(name))
+                .sorted()
+                .forEach(
+                        name -> problems.add(
+                                new Problem(
+                                        Problem.NODE,
+                                        "node " + name,
+                                        "it takes part in gossip, but the managers do not know it: check \"overlay-node status\" on that host")));
+        return problems;
+    }
+
+    private List<NodeEntry> down(ClusterState state, Set<String> peers) {
+        return state.nodes().stream()
+                .filter(each -> !each.id().equals(part.node()) && !peers.contains(each.name()))
+                .toList();
+    }
+}

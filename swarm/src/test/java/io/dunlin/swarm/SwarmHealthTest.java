@@ -1,0 +1,156 @@
+package io.dunlin.swarm;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.Problem;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.Replicas.Exchange;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Each fault of a swarm appears in the health report, and disappears when it is repaired. */
+class SwarmHealthTest {
+    private static final TaskSpec GOOD = TaskSpec.of("idle", "good");
+    private static final TaskSpec BROKEN = TaskSpec.of("idle", "broken");
+
+    private final MemorySwarm swarm = MemorySwarm.start().runs(new IdleTasks());
+    private SwarmNode manager;
+
+    /** Runs tasks that do nothing, and fails to start the one called "broken". */
+    private static final class IdleTasks implements TaskRunner {
+        @Override
+        public String kind() {
+            return "idle";
+        }
+
+        @Override
+        public RunningTask start(TaskOrder task) throws IOException {
+            if (task.spec().equals(BROKEN)) {
+                throw new IOException("wrong password hunter2");
+            }
+            Endpoint endpoint =
+                    task.network().attach(EndpointSpec.named(task.name()).sockets());
+            var ended = new CompletableFuture<Integer>();
+            return new RunningTask() {
+                @Override
+                public String endpoint() {
+                    return task.name();
+                }
+
+                @Override
+                public CompletableFuture<Integer> ended() {
+                    return ended;
+                }
+
+                @Override
+                public void end(Duration grace) throws IOException {
+                    endpoint.close();
+                }
+            };
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        manager = swarm.manager("h1");
+        manager.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        swarm.close();
+    }
+
+    private static List<Problem> problems(SwarmNode node) {
+        return node.overlay().health().problems();
+    }
+
+    private static void awaitProblem(SwarmNode node, String kind, String subject, String detail) {
+        await(
+                () -> problems(node).toString(),
+                () -> problems(node).stream()
+                        .anyMatch(each -> each.kind().equals(kind)
+                                && each.subject().equals(subject)
+                                && each.detail().contains(detail)));
+    }
+
+    private static void awaitHealthy(SwarmNode node) {
+        await(() -> problems(node).toString(), () -> problems(node).isEmpty());
+    }
+
+    private void create(String name, TaskSpec spec, Replicas replicas) throws IOException {
+        manager.swarm().createService("backend", ServiceSpec.named(name), List.of(), spec, replicas);
+    }
+
+    @Test
+    void aServiceBelowItsReplicaCountIsAProblemUntilItIsRepaired() throws IOException {
+        create("good", GOOD, Replicas.of(2));
+        create("idle", BROKEN, Replicas.of(0));
+        awaitHealthy(manager);
+
+        create("failing", BROKEN, Replicas.of(2));
+        create("global", BROKEN, Replicas.onEveryNode());
+        create("homeless", TaskSpec.of("unknown-kind", "x"), Replicas.of(1));
+        awaitProblem(manager, Problem.SERVICE, "service backend/failing", "0 of 2 replicas are running");
+        awaitProblem(manager, Problem.SERVICE, "service backend/global", "0 of 1 replicas are running");
+        awaitProblem(manager, Problem.SERVICE, "service backend/homeless", "unknown-kind");
+        assertThat(problems(manager)).hasSize(3);
+
+        manager.swarm().updateTasks(null, "failing", GOOD, Replicas.of(2));
+        manager.swarm().removeService(null, "global");
+        manager.swarm().removeService(null, "homeless");
+        awaitHealthy(manager);
+    }
+
+    @Test
+    void aPausedUpdateIsAProblemAlthoughAllReplicasRun() throws IOException {
+        Replicas startFirst = Replicas.of(2).exchange(new Exchange(1, Duration.ZERO, true, false));
+        create("web", GOOD, startFirst);
+        awaitHealthy(manager);
+
+        manager.swarm().updateTasks(null, "web", BROKEN, startFirst);
+        awaitProblem(manager, Problem.UPDATE, "service backend/web", "a new task fails");
+        assertThat(problems(manager).toString()).doesNotContain("replicas", "hunter2");
+
+        manager.swarm().rollBack(null, "web");
+        awaitHealthy(manager);
+    }
+
+    @Test
+    void aNodeThatIsCutOffIsAProblemOnBothSides() throws IOException {
+        SwarmNode worker = swarm.worker("h2");
+        create("agent", GOOD, Replicas.onEveryNode());
+        await(() -> manager.network("backend").peers().count() == 1);
+        awaitHealthy(manager);
+        awaitHealthy(worker);
+
+        swarm.cutOff("h2");
+        awaitProblem(manager, Problem.NODE, "node h2", "node rm h2");
+        awaitProblem(manager, Problem.SERVICE, "service backend/agent", "1 of 2 replicas are running");
+        awaitProblem(worker, Problem.MANAGER, "this node", "");
+        awaitProblem(worker, Problem.NODE, "this node", "the managers consider this node down");
+
+        swarm.reconnect("h2");
+        awaitHealthy(manager);
+        awaitHealthy(worker);
+    }
+
+    @Test
+    void aRemovedNodeIsNoLongerAProblem() throws IOException {
+        swarm.worker("h2");
+        awaitHealthy(manager);
+        swarm.cutOff("h2");
+        awaitProblem(manager, Problem.NODE, "node h2", "down");
+
+        manager.swarm().remove("h2", false);
+        awaitHealthy(manager);
+    }
+}
