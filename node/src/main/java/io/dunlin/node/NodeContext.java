@@ -16,6 +16,7 @@ import io.dunlin.node.probes.PathProber;
 import io.dunlin.node.services.KnownServices;
 import io.dunlin.node.workers.DataPaths;
 import io.dunlin.node.workers.Devices;
+import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -56,6 +57,7 @@ final class NodeContext {
     private final GossipedPeers peers;
     private final NodeNames names;
     private final NodeGateway gateway;
+    private final BufferBudget bufferBudget;
     private final PathProber prober;
     private final DataPaths dataPaths;
     private final Devices devices;
@@ -104,6 +106,7 @@ final class NodeContext {
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
         this.entropy = entropy;
+        this.bufferBudget = BufferBudget.ofHeap();
         this.errors = new ErrorLog(config.name(), nanoClock);
         var refusals = new Refusals(config.name());
         this.services =
@@ -294,6 +297,11 @@ final class NodeContext {
     /** Under the lock. */
     NodeNames names() {
         return names;
+    }
+
+    /** The memory that all of the node's TCP stacks share. */
+    BufferBudget bufferBudget() {
+        return bufferBudget;
     }
 
     /** Under the lock. */

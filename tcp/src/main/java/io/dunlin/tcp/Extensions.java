@@ -8,6 +8,9 @@ final class Extensions {
     private static final int WINDOW_SHIFT = 7; // 8 MB in steps of 128 bytes
     private static final int TIMESTAMP_BYTES = 12;
 
+    /** After this time the peer's timestamp clock may have wrapped its sign bit (RFC 7323 section 5.5). */
+    private static final long TIMESTAMP_LIFETIME = TimeUnit.DAYS.toNanos(24);
+
     private final int timestampOffset;
 
     /** Whether the other side's SYN has come. */
@@ -17,16 +20,18 @@ final class Extensions {
     private boolean isSelective;
     private boolean isScaled;
     private int recentTimestamp;
+    private long recentTimestampAt;
 
     Extensions(int timestampOffset) {
         this.timestampOffset = timestampOffset;
     }
 
     /** Takes those of the other side's SYN. */
-    void begin(SegmentOptions offered) {
+    void begin(SegmentOptions offered, long nowNanos) {
         isKnown = true;
         hasTimestamps = offered.hasTimestamps;
         recentTimestamp = offered.timestamp;
+        recentTimestampAt = nowNanos;
         isSelective = offered.isSackPermitted;
         isScaled = offered.windowShift >= 0;
     }
@@ -51,17 +56,19 @@ final class Extensions {
     }
 
     /** Whether a segment is older than what has arrived: its number may have come round since (PAWS, RFC 7323 section 5). */
-    boolean isOutdated(Segment segment) {
+    boolean isOutdated(Segment segment, long nowNanos) {
         return hasTimestamps
                 && segment.options.hasTimestamps
                 && !segment.has(TcpHeader.FLAG_RST)
-                && Sequence.isBefore(segment.options.timestamp, recentTimestamp);
+                && Sequence.isBefore(segment.options.timestamp, recentTimestamp)
+                && nowNanos - recentTimestampAt <= TIMESTAMP_LIFETIME;
     }
 
     /** Takes the timestamp of a segment that is not outdated (RFC 7323 section 4.3). */
-    void take(Segment segment, int awaited) {
+    void take(Segment segment, int awaited, long nowNanos) {
         if (segment.options.hasTimestamps && !Sequence.isAfter(segment.sequence, awaited)) {
             recentTimestamp = segment.options.timestamp;
+            recentTimestampAt = nowNanos;
         }
     }
 

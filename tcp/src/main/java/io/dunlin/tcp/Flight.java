@@ -90,6 +90,16 @@ final class Flight {
         first = 0;
     }
 
+    /** The number of segments. */
+    int count() {
+        return count;
+    }
+
+    /** The heap taken by the rings, in bytes. */
+    int memory() {
+        return start.length * (2 * Integer.BYTES + Long.BYTES + 1);
+    }
+
     /** Whether its memory is of no use now. */
     boolean isSpare() {
         return count == 0 && start.length > 0;

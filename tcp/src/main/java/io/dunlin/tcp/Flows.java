@@ -12,15 +12,35 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     /** What all flows together keep for programs that do not read, in bytes. */
     private static final int MOST_WAITING = 1 << 24;
 
+    /** The heap that a flow and its owner's state take, in bytes. */
+    private static final int FLOW_MEMORY = 512;
+
+    /** Queued datagrams are charged in steps of this many bytes, so that the shared budget is not written for each of them. */
+    private static final int CHARGE_STEP = 1 << 16;
+
     final List<IpAddress> addresses;
     private final RandomGenerator random;
     private final EndsTable<UdpFlow> flows;
+    private BufferBudget budget = BufferBudget.ofHeap();
     private int waiting;
+    private int charged;
 
     Flows(List<IpAddress> addresses, RandomGenerator random) {
         this.addresses = List.copyOf(addresses);
         this.random = random;
         this.flows = new EndsTable<>(UdpFlow::ends, random.nextLong());
+    }
+
+    /**
+     * Charges flows and their queued datagrams to a shared budget instead of a private one.
+     *
+     * @throws IllegalStateException if a flow is open
+     */
+    public void chargeTo(BufferBudget shared) {
+        if (!flows.isEmpty()) {
+            throw new IllegalStateException("the budget must be set before the first flow is opened");
+        }
+        budget = shared;
     }
 
     /**
@@ -45,14 +65,14 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
      * @param port 0: any that is free
      * @param target of the same IP version as {@code source}
      * @param changed runs whenever something has arrived, and at the end
-     * @return null if there is such a flow already, or no port is free
+     * @return null if there is such a flow already, no port is free, or the budget has no room
      */
     public @Nullable UdpFlow openFrom(IpAddress source, int port, IpAddress target, int targetPort, Runnable changed) {
         if (source.isIpv4() != target.isIpv4()) {
             throw new IllegalArgumentException("no datagram goes from " + source + " to " + target);
         }
         Ends ends = port == 0 ? free(source, target, targetPort) : new Ends(source, port, target, targetPort);
-        if (ends == null || flows.get(ends) != null) {
+        if (ends == null || flows.get(ends) != null || !budget.tryReserveFlow(FLOW_MEMORY)) {
             return null;
         }
         var flow = new UdpFlow(this, ends, changed);
@@ -73,14 +93,27 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
 
     void forget(UdpFlow flow) {
         flows.remove(flow);
+        budget.release(FLOW_MEMORY);
+        if (flows.isEmpty()) {
+            charge(0);
+        }
     }
 
     boolean hasRoom(int more) {
-        return waiting + more <= MOST_WAITING;
+        int needed = waiting + more;
+        return needed <= charged || needed <= MOST_WAITING && (waiting == 0 || budget.hasBulk(needed - charged));
     }
 
     void countWaiting(int more) {
         waiting += more;
+        if (waiting > charged || waiting < charged - 2 * CHARGE_STEP) {
+            charge((waiting / CHARGE_STEP + 1) * CHARGE_STEP);
+        }
+    }
+
+    private void charge(int bytes) {
+        budget.charge(0, bytes - charged);
+        charged = bytes;
     }
 
     /** Whether something other than a flow has a port. */

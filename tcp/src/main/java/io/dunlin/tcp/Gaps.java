@@ -7,6 +7,9 @@ package io.dunlin.tcp;
 final class Gaps {
     private static final int MOST = 64;
 
+    /** The heap that an instance takes, in bytes. */
+    static final int MEMORY = 2 * MOST * Integer.BYTES + 64;
+
     private final int[] left = new int[MOST];
     private final int[] right = new int[MOST];
     private int count;

@@ -11,6 +11,8 @@ final class KeepAlive {
 
     private boolean isOn;
     private long silence = SILENCE;
+    private long interval = BETWEEN_QUESTIONS;
+    private int maxProbes = MOST_QUESTIONS;
     private long lastHeard;
     private int unanswered;
 
@@ -22,6 +24,12 @@ final class KeepAlive {
     /** Asks after another silence than Linux does. */
     void after(long nanos) {
         silence = nanos;
+    }
+
+    /** Sets the time between unanswered probes, and how many are sent before the peer counts as gone. */
+    void probes(long intervalNanos, int count) {
+        interval = intervalNanos;
+        maxProbes = count;
     }
 
     /** Something has arrived. */
@@ -36,7 +44,7 @@ final class KeepAlive {
 
     /** When to ask next. */
     long due() {
-        return isOn ? lastHeard + silence + unanswered * BETWEEN_QUESTIONS : Long.MAX_VALUE;
+        return isOn ? lastHeard + silence + unanswered * interval : Long.MAX_VALUE;
     }
 
     /** One more question is sent. */
@@ -46,6 +54,6 @@ final class KeepAlive {
 
     /** Whether so many questions were not answered that nobody can be there. */
     boolean isHopeless() {
-        return unanswered > MOST_QUESTIONS;
+        return unanswered > maxProbes;
     }
 }

@@ -29,8 +29,8 @@ final class Output {
         SegmentWriter writer = stack.writer().begin(ends);
         extensions.writeSyn(writer, stack.segment(ends), stack.now());
         int flags = TcpHeader.FLAG_SYN | (isAnswer ? TcpHeader.FLAG_ACK : 0) | marks.offer(isAnswer);
-        int window = isAnswer ? receiver.tell(true) : TcpStack.FIRST_WINDOW_OF_SYN;
-        writer.send(ends, flags, sequence, isAnswer ? receiver.next() : 0, window, TcpStack.NO_DATA, 0, 0);
+        int window = isAnswer ? receiver.tell(true) : receiver.firstWindow();
+        writer.send(ends, flags, sequence, isAnswer ? receiver.committed() : 0, window, TcpStack.NO_DATA, 0, 0);
     }
 
     /** Sends a segment without data. */
@@ -62,10 +62,11 @@ final class Output {
     private void send(int flags, int ecn, int sequence, SendBuffer buffer, int offset, int bytes, int segment) {
         SegmentWriter writer = stack.writer().begin(ends).ecn(ecn);
         extensions.write(writer, stack.now());
-        if (extensions.isSelective() && bytes == 0) {
+        // Blocks above withheld data would make the peer take that data for lost
+        if (extensions.isSelective() && bytes == 0 && !receiver.isWithholding()) {
             addBlocks(writer);
         }
-        writer.send(ends, flags, sequence, receiver.next(), receiver.tell(false), buffer, offset, bytes, segment);
+        writer.send(ends, flags, sequence, receiver.committed(), receiver.tell(false), buffer, offset, bytes, segment);
     }
 
     /** Adds a selective acknowledgment of what came twice (RFC 2883) and of what has arrived behind a gap. */

@@ -2,48 +2,25 @@ package io.dunlin.tcp;
 
 import org.jspecify.annotations.Nullable;
 
-/** Bytes that have arrived: those in order are to be read, and others wait for what is missing before them. It grows as it is filled. */
+/** Received bytes: those in order are ready to be read, and out-of-order ones wait at their place in the ring. It starts empty and grows as it is filled. */
 final class ReceiveBuffer {
-    private static final byte[] NOTHING = new byte[0];
-    private static final int LEAST = 4096;
-
-    private final int most;
-
-    /** The most that it holds now: it is raised for programs that read fast. */
-    private int limit;
-
-    private byte[] ring = NOTHING; // a power of two
+    private byte[] ring = Rings.EMPTY;
     private int first;
     private int size;
     private @Nullable Gaps gaps;
-
-    /**
-     * Begins empty.
-     *
-     * @param limit the most that it holds at first, in bytes: a power of two
-     * @param most what that may be raised to: a power of two
-     */
-    ReceiveBuffer(int limit, int most) {
-        this.limit = limit;
-        this.most = most;
-    }
 
     /** How many bytes can be read. */
     int size() {
         return size;
     }
 
-    /** How many more bytes it holds in order. */
-    int room() {
-        return limit - size;
+    int capacity() {
+        return ring.length;
     }
 
-    int limit() {
-        return limit;
-    }
-
-    void raiseLimit() {
-        limit = Math.min(most, 2 * limit);
+    /** The heap taken by everything but the ring, in bytes. */
+    int overhead() {
+        return gaps == null ? 0 : Gaps.MEMORY;
     }
 
     /** What has arrived behind a gap; null: nothing. */
@@ -70,7 +47,9 @@ final class ReceiveBuffer {
                 return next;
             }
         }
-        grow(size + ahead + bytes);
+        if (size + ahead + bytes > ring.length) {
+            resize(ring.length, Rings.capacityFor(size + ahead + bytes)); // with what lies behind gaps
+        }
         int start = first + size + ahead & ring.length - 1;
         int untilEnd = Math.min(bytes, ring.length - start);
         segment.copyTo(offset, ring, start, untilEnd);
@@ -90,38 +69,44 @@ final class ReceiveBuffer {
         return after;
     }
 
-    private void grow(int needed) {
-        if (needed > ring.length) {
-            var larger = new byte[Math.max(LEAST, Integer.highestOneBit(needed - 1) << 1)];
-            int untilEnd = ring.length - first;
-            System.arraycopy(ring, first, larger, 0, untilEnd); // with what lies behind gaps
-            System.arraycopy(ring, 0, larger, untilEnd, first);
-            ring = larger;
-            first = 0;
-        }
+    private void resize(int kept, int capacity) {
+        ring = Rings.resized(ring, first, kept, capacity);
+        first = 0;
     }
 
-    /** Takes out up to so many bytes, and returns how many. */
-    int read(byte[] into, int at, int bytes) {
-        int taken = Math.min(bytes, size);
-        if (taken > 0) {
-            int untilEnd = Math.min(taken, ring.length - first);
+    /** Copies up to so many bytes without removing them, and returns how many. */
+    int peek(byte[] into, int at, int bytes) {
+        int copied = Math.min(bytes, size);
+        if (copied > 0) {
+            int untilEnd = Math.min(copied, ring.length - first);
             System.arraycopy(ring, first, into, at, untilEnd);
-            System.arraycopy(ring, 0, into, at + untilEnd, taken - untilEnd);
-            first = first + taken & ring.length - 1;
-            size -= taken;
+            System.arraycopy(ring, 0, into, at + untilEnd, copied - untilEnd);
         }
-        return taken;
+        return copied;
+    }
+
+    /** Removes the first bytes; at most {@link #size}. */
+    void skip(int bytes) {
+        first = first + bytes & ring.length - 1;
+        size -= bytes;
+    }
+
+    /** Keeps only the first bytes, at most {@link #size}, in the smallest ring that holds them. Out-of-order data is discarded. */
+    void truncate(int bytes) {
+        size = bytes;
+        gaps = null;
+        shrinkTo(Rings.capacityFor(bytes));
+    }
+
+    /** Moves to a smaller ring, which must hold {@link #size} bytes, unless there is out-of-order data. */
+    void shrinkTo(int capacity) {
+        if (capacity < ring.length && gaps() == null) {
+            resize(size, capacity);
+        }
     }
 
     /** Whether its memory is of no use now. */
     boolean isSpare() {
         return size == 0 && gaps() == null && ring.length > 0;
-    }
-
-    void release() {
-        ring = NOTHING;
-        first = 0;
-        gaps = null;
     }
 }

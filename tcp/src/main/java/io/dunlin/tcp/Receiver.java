@@ -3,33 +3,66 @@ package io.dunlin.tcp;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The other direction of a connection: puts what arrives into order, says how much more there is room for, and when an acknowledgment is due. */
+/**
+ * The receiving direction of a connection: reorders what arrives, advertises the window, and decides when an acknowledgment is due.
+ *
+ * <pre>
+ *      read already | acknowledged, unread | provisional | window    | retracted
+ *              position()              committed        next        edge     promised
+ * </pre>
+ *
+ * Acknowledged data can never be given back, and nobody knows in advance which reader will stall. So while the {@link BufferBudget} is under pressure, data is acknowledged only as it is
+ * read, and is provisional until then. A reader that keeps up gets a full window. When one stalls, its provisional data is {@linkplain #prune pruned} and its window is closed; the peer
+ * still has that data, and retransmits it when the window reopens. Without pressure, {@code committed} equals {@code next} and {@code edge} equals {@code promised}, as in any TCP.
+ */
 final class Receiver {
     /** As Linux's shortest: some answer takes the acknowledgment along before that (RFC 9293 section 3.8.6.3 allows 500 ms). */
     private static final long DELAY = TimeUnit.MILLISECONDS.toNanos(40);
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final ReceiveBuffer buffer;
+    /** Unread bytes that are acknowledged even under pressure. Together with one Ethernet-sized segment they fit into the smallest ring. */
+    private static final int ALWAYS_COMMITTED = 512;
+
+    private final ReceiveBuffer buffer = new ReceiveBuffer();
+    private final BufferBudget budget;
+
+    /** The most that the buffer is to hold, a power of two. It rises while the reader keeps up, and falls under pressure. */
+    private int limit;
+
+    /** The limit never falls below this, which holds two segments. */
+    private int minLimit = TcpStack.MIN_BUFFER;
+
+    private int committed;
     private int next;
 
-    /** Up to here the other side may send, as it was told last. */
+    /** The right edge of the window: data beyond it is dropped. */
     private int edge;
+
+    /** The furthest that the edge has ever been. */
+    private int promised;
+
+    /** The window stays closed, and nothing more is acknowledged, until the reader has emptied the buffer. */
+    private boolean isPruned;
+
+    /** The reader has peeked at data that it may be about to skip, so nothing can be pruned. */
+    private boolean isPeeked;
 
     private int shift;
     private int segment;
     private int unacknowledged;
     private boolean isImmediate;
     private long due = NEVER;
-    private long readSinceRaise;
+    private int readSinceRaise;
 
     /** What arrived a second time, to be told once (RFC 2883); empty if both are the same. */
     private int duplicateLeft;
 
     private int duplicateRight;
 
-    Receiver(int limit, int most) {
-        this.buffer = new ReceiveBuffer(limit, most);
+    Receiver(BufferBudget budget) {
+        this.budget = budget;
+        this.limit = Math.clamp(budget.share(0), minLimit, TcpStack.FIRST_WINDOW);
     }
 
     /**
@@ -41,28 +74,64 @@ final class Receiver {
      */
     void begin(int next, int shift, int segment) {
         this.next = next;
+        this.committed = next;
         this.edge = next;
+        this.promised = next;
         this.shift = shift;
         this.segment = segment;
+        minLimit = Math.max(minLimit, Rings.capacityFor(2 * segment));
+        limit = Math.max(limit, minLimit);
     }
 
+    /** The end of what has arrived in order. */
     int next() {
         return next;
     }
 
-    private int window() {
-        return edge - next;
+    /** The acknowledgment number to send. */
+    int committed() {
+        return committed;
+    }
+
+    /** The sequence number of the first unread byte. */
+    int position() {
+        return next - buffer.size();
+    }
+
+    /** Whether data has arrived that is not to be acknowledged yet. */
+    boolean isWithholding() {
+        return committed != next;
+    }
+
+    /** Whether the peer may have sent data that no longer fits the window. */
+    boolean isRetracted() {
+        return isPruned || edge != promised;
+    }
+
+    boolean isPruned() {
+        return isPruned;
+    }
+
+    /** The window of a SYN that answers none. */
+    int firstWindow() {
+        return Math.min(limit, 0xffff);
     }
 
     /** Whether a segment may be part of what is awaited (RFC 9293 section 3.10.7.4). */
     boolean isInWindow(Segment segment) {
-        int end = next + Math.max(window(), 0);
         int length = segment.length();
         if (length == 0) {
-            return !Sequence.isBefore(segment.sequence, next) && !Sequence.isAfter(segment.sequence, end);
+            return !Sequence.isBefore(segment.sequence, committed) && !Sequence.isAfter(segment.sequence, promised);
         }
         int last = segment.sequence + length;
-        return Sequence.isAfter(last, next) && Sequence.isBefore(segment.sequence, Sequence.later(end, next + 1));
+        return Sequence.isAfter(last, committed)
+                && Sequence.isBefore(segment.sequence, Sequence.later(promised, next + 1));
+    }
+
+    /** Whether a segment is empty and lies before the window only because a scaled window was rounded down (RFC 7323 section 2.4). */
+    boolean isBehindByRounding(Segment segment) {
+        int behind = committed - segment.sequence;
+        return segment.length() == 0 && behind > 0 && behind < 1 << shift;
     }
 
     @Nullable
@@ -80,18 +149,23 @@ final class Receiver {
 
     // ------------------------------------------------------------------ what arrives
 
-    /** Takes the data of a segment as far as it lies in the window. */
+    /** Takes the data of a segment as far as it lies in the window and there is memory for it. */
     void take(Segment segment, long nowNanos) {
         int from = segment.sequence;
         int to = from + segment.dataLength;
         if (!Sequence.isAfter(to, next)) {
-            duplicateLeft = from;
-            duplicateRight = to;
+            if (!Sequence.isAfter(to, committed)) {
+                duplicateLeft = from;
+                duplicateRight = to;
+            }
             isImmediate = true;
             return;
         }
         int begin = Sequence.later(from, next);
         int end = Sequence.isAfter(to, edge) ? edge : to;
+        if (end - position() > buffer.capacity()) {
+            end = position() + affordable(end - position());
+        }
         int bytes = end - begin;
         if (bytes <= 0) {
             isImmediate = true;
@@ -100,16 +174,55 @@ final class Receiver {
         boolean hadGaps = buffer.gaps() != null;
         int before = next;
         next = buffer.put(next, begin, segment, begin - from, bytes);
-        unacknowledged += bytes;
-        // At once if something is missing, if a gap closes, and for every second full segment (RFC 5681 section 4.2)
-        isImmediate |= hadGaps || next == before || unacknowledged >= 2 * this.segment;
-        due = due == NEVER ? nowNanos + DELAY : due;
+        // At once if something is missing or if a gap closes (RFC 5681 section 4.2)
+        isImmediate |= hadGaps || next == before || end != to;
+        commit(nowNanos);
     }
 
-    /** The other side has ended, and this is its place. */
+    /** Returns how many of the needed bytes the ring may hold. If that is fewer, the window is retracted, since more would be dropped too. */
+    private int affordable(int needed) {
+        int held = buffer.capacity();
+        int wanted = Rings.capacityFor(needed);
+        if (wanted > minLimit && budget.hasBulk(wanted - held)) {
+            return needed;
+        }
+        int granted = held >= minLimit || budget.hasBasic(minLimit - held) ? Math.max(held, minLimit) : held;
+        if (granted >= needed) {
+            return needed;
+        }
+        limit = Math.clamp(granted, minLimit, limit);
+        edge = position() + granted;
+        return granted;
+    }
+
+    /** Moves the acknowledgment number as far as the budget allows. */
+    void commit(long nowNanos) {
+        if (isPruned) {
+            return;
+        }
+        boolean withholds = buffer.size() > ALWAYS_COMMITTED && (edge != promised || budget.isUnderPressure());
+        commitTo(withholds ? position() + ALWAYS_COMMITTED : next, nowNanos);
+    }
+
+    /** Makes all data in order permanent. */
+    void commitAll(long nowNanos) {
+        commitTo(next, nowNanos);
+    }
+
+    private void commitTo(int sequence, long nowNanos) {
+        if (Sequence.isAfter(sequence, committed)) {
+            unacknowledged += sequence - committed;
+            committed = sequence;
+            isImmediate |= unacknowledged >= 2 * segment; // RFC 5681 section 4.2
+            due = due == NEVER ? nowNanos + DELAY : due;
+        }
+    }
+
+    /** The other side has ended, and this is its place. Nothing is being withheld. */
     void takeEnd() {
-        next++;
+        committed = ++next;
         edge = Sequence.later(edge, next);
+        promised = Sequence.later(promised, edge);
         isImmediate = true;
     }
 
@@ -124,32 +237,98 @@ final class Receiver {
         due = nowNanos + DELAY;
     }
 
-    boolean hasSpareMemory() {
-        return buffer.isSpare();
+    // ------------------------------------------------------------------ memory
+
+    ReceiveBuffer buffer() {
+        return buffer;
     }
 
-    void releaseMemory() {
-        buffer.release();
+    /** The largest ring that counts as basic memory. */
+    int minLimit() {
+        return minLimit;
+    }
+
+    /**
+     * Gives back what memory it can, because the reader has stalled.
+     *
+     * <p>One provisional segment is kept. The peer has backed off its retransmission timer by the time the reader continues, and a window update alone does not make Linux retransmit; an
+     * acknowledgment of new data does.
+     */
+    void prune(long nowNanos) {
+        if (isPruned || isPeeked) {
+            return;
+        }
+        commit(nowNanos);
+        if (buffer.size() <= minLimit && edge == promised) {
+            commitAll(nowNanos); // nothing is lost and little is held, so the peer need not wait
+        }
+        if (isWithholding()) {
+            int position = position();
+            int kept = committed - position + Math.min(next - committed, segment);
+            buffer.truncate(kept);
+            next = position + kept;
+            edge = next;
+            isPruned = true;
+            isImmediate = true;
+            budget.countPruned();
+        } else {
+            buffer.truncate(buffer.size()); // RFC 2018 section 8 allows discarding out-of-order data
+        }
+        limit = Math.max(minLimit, Math.min(limit / 2, TcpStack.FIRST_WINDOW));
+    }
+
+    /** Discards everything, because the connection is aborted. */
+    void discard() {
+        buffer.truncate(0);
+        committed = next;
     }
 
     // ------------------------------------------------------------------ reading
 
+    /** The readable bytes that cannot be pruned. It is 0 only if there are none at all. */
     int available() {
-        return buffer.size();
+        return isPruned ? buffer.size() : buffer.size() - (next - committed);
     }
 
-    int read(byte[] into, int at, int bytes) {
-        int taken = buffer.read(into, at, bytes);
-        readSinceRaise += taken;
-        if (readSinceRaise > 2L * buffer.limit()) {
-            readSinceRaise = 0;
-            buffer.raiseLimit();
+    int peek(byte[] into, int at, int bytes) {
+        int copied = buffer.peek(into, at, bytes);
+        isPeeked = copied > 0;
+        return copied;
+    }
+
+    void skip(int bytes, long nowNanos) {
+        isPeeked = false;
+        int taken = Math.min(bytes, buffer.size());
+        if (taken == 0) {
+            return;
         }
-        int opened = next + buffer.room() - edge;
-        if (taken > 0 && opened >= Math.min(buffer.limit() / 2, 4 * segment) && window() < buffer.limit() / 2) {
+        buffer.skip(taken);
+        if (isPruned && buffer.size() == 0) {
+            isPruned = false;
+            isImmediate = true;
+        }
+        commit(nowNanos);
+        adjustLimit(taken);
+        int opened = position() + limit - edge;
+        if (!isPruned && opened >= Math.min(limit / 2, 4 * segment) && edge - next < limit / 2) {
             isImmediate = true; // the other side may be waiting for room
         }
-        return taken;
+    }
+
+    /** Doubles the limit for a reader that keeps up, and keeps limit and ring within the connection's share. */
+    private void adjustLimit(int taken) {
+        readSinceRaise += taken;
+        boolean isRaised = readSinceRaise > 2 * limit;
+        if (isRaised) {
+            readSinceRaise = 0;
+        }
+        if (isRaised || buffer.capacity() > minLimit && budget.isUnderPressure()) {
+            int wanted = Math.min(isRaised ? 2 * limit : limit, TcpStack.MOST_WINDOW);
+            limit = Math.clamp(budget.share(buffer.capacity()), minLimit, wanted);
+            if (edge - position() <= limit) {
+                buffer.shrinkTo(limit);
+            }
+        }
     }
 
     // ------------------------------------------------------------------ acknowledging
@@ -163,23 +342,25 @@ final class Receiver {
     }
 
     /**
-     * Returns the window for the next segment that goes out, which acknowledges all that has arrived.
+     * Returns the window for the next segment that goes out, which acknowledges {@link #committed}. It is rounded down: rounding up would move the edge with every acknowledgment, and let a peer
+     * fill the buffer without bound (RFC 7323 section 2.4).
      *
      * @param isSyn its window is not scaled
      */
     int tell(boolean isSyn) {
-        int room = next + buffer.room();
-        if (room - edge >= Math.min(buffer.limit() / 2, segment)) { // not by a few bytes (RFC 9293 section 3.8.6.2.2)
-            edge = room;
-        }
-        int unit = isSyn ? 0 : shift;
-        int scaled = Math.min(
-                0xffff, window() + (1 << unit) - 1 >>> unit); // rounded up: a window that was told must not shrink
-        edge = next + (scaled << unit);
         unacknowledged = 0;
         isImmediate = false;
         due = NEVER;
-        return scaled;
+        if (isPruned) {
+            return 0;
+        }
+        int unit = isSyn ? 0 : shift;
+        int wanted = committed + Math.min(position() + limit - committed, 0xffff << unit);
+        if (wanted - edge >= Math.min(limit / 2, segment)) { // not by a few bytes (RFC 9293 section 3.8.6.2.2)
+            edge = wanted;
+            promised = Sequence.later(promised, edge);
+        }
+        return Math.min(0xffff, edge - committed >>> unit);
     }
 
     /** The duplicate has been told. */

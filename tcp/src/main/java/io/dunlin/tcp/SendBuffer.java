@@ -4,11 +4,8 @@ import io.dunlin.vxlan.wire.Memory;
 
 /** Bytes that are to be sent, and those that were sent and may have to be again. It begins empty, and grows as it is filled. */
 final class SendBuffer {
-    private static final byte[] NOTHING = new byte[0];
-    private static final int LEAST = 4096;
-
     private final int limit;
-    private byte[] ring = NOTHING; // a power of two
+    private byte[] ring = Rings.EMPTY;
     private int first;
     private int size;
 
@@ -29,7 +26,9 @@ final class SendBuffer {
     int write(byte[] from, int at, int bytes) {
         int taken = Math.min(bytes, room());
         if (taken > 0) {
-            grow(size + taken);
+            if (size + taken > ring.length) {
+                resize(Rings.capacityFor(size + taken));
+            }
             int mask = ring.length - 1;
             int start = first + size & mask;
             int untilEnd = Math.min(taken, ring.length - start);
@@ -40,15 +39,21 @@ final class SendBuffer {
         return taken;
     }
 
-    private void grow(int needed) {
-        if (needed > ring.length) {
-            var larger = new byte[Math.max(LEAST, Integer.highestOneBit(needed - 1) << 1)];
-            int untilEnd = Math.min(size, ring.length - first);
-            System.arraycopy(ring, first, larger, 0, untilEnd);
-            System.arraycopy(ring, 0, larger, untilEnd, size - untilEnd);
-            ring = larger;
-            first = 0;
+    int capacity() {
+        return ring.length;
+    }
+
+    /** Moves to the smallest ring that holds both the present data and the given number of bytes. */
+    void shrinkTo(int bytes) {
+        int capacity = Rings.capacityFor(Math.max(size, bytes));
+        if (capacity < ring.length) {
+            resize(capacity);
         }
+    }
+
+    private void resize(int capacity) {
+        ring = Rings.resized(ring, first, size, capacity);
+        first = 0;
     }
 
     /** Copies bytes that lie {@code offset} behind the first one. */
@@ -73,7 +78,7 @@ final class SendBuffer {
     }
 
     void clear() {
-        ring = NOTHING;
+        ring = Rings.EMPTY;
         first = 0;
         size = 0;
     }

@@ -17,7 +17,9 @@ final class SendTimer {
         /** A segment may only have been overtaken (RFC 8985 section 6.3). */
         REORDERING,
         /** The other side has no room (RFC 9293 section 3.8.6.1). */
-        ROOM
+        ROOM,
+        /** The window is open, but too small to be worth a segment: what fits is sent after all (RFC 9293 section 3.8.6.2.1, rule 4). */
+        OVERRIDE
     }
 
     void set(Reason reason, long due) {
@@ -31,6 +33,11 @@ final class SendTimer {
 
     boolean isFor(Reason reason) {
         return this.reason == reason;
+    }
+
+    /** Whether it waits for the peer's window, not for an acknowledgment. */
+    boolean isForWindow() {
+        return reason == Reason.ROOM || reason == Reason.OVERRIDE;
     }
 
     long due() {

@@ -17,9 +17,15 @@ final class SendWindow {
     /** Takes the window of a segment, unless an earlier one was newer. */
     void take(Segment segment) {
         if (Sequence.isBefore(sequence, segment.sequence)
+                || Sequence.isAfter(segment.acknowledgment, acknowledgment)
                 || sequence == segment.sequence && !Sequence.isBefore(segment.acknowledgment, acknowledgment)) {
             set(segment, segment.window << shift);
         }
+    }
+
+    /** Lets the next segment count even if its sequence number is lower, as it is after this side has retracted its own window. */
+    void rewind(int toSequence) {
+        sequence = toSequence;
     }
 
     private void set(Segment segment, int window) {

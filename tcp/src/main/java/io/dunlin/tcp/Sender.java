@@ -17,8 +17,15 @@ final class Sender {
 
     private static final int ENOUGH_BEHIND_GAP = 3;
 
+    /** The upper end of the range that RFC 9293 section 3.8.6.2.1 recommends. */
+    private static final long MAX_OVERRIDE_TIMEOUT = TimeUnit.SECONDS.toNanos(1);
+
+    /** Under pressure, writing pauses while the segments in flight are smaller than this on average, since tracking them takes more memory than their data. */
+    private static final int MIN_AVERAGE_SEGMENT = 32;
+
     private final Output output;
-    private final SendBuffer buffer;
+    private final BufferBudget budget;
+    private final SendBuffer buffer = new SendBuffer(TcpStack.SEND_BUFFER);
     private final Flight flight = new Flight();
     private final Delivery delivery = new Delivery();
     private final RoundTrip trip = new RoundTrip();
@@ -43,14 +50,15 @@ final class Sender {
     private boolean isRecovering;
     private boolean isLimited;
     private boolean isAwaitingOutlet;
+    private boolean isOverriding;
     private long lastSent;
 
     private int retries;
 
-    Sender(Output output, CongestionMarks marks, int bufferLimit) {
+    Sender(Output output, CongestionMarks marks, BufferBudget budget) {
         this.output = output;
         this.marks = marks;
-        this.buffer = new SendBuffer(bufferLimit);
+        this.budget = budget;
     }
 
     // ------------------------------------------------------------------ how it begins
@@ -87,12 +95,42 @@ final class Sender {
 
     // ------------------------------------------------------------------ what is asked for
 
+    /** Takes bytes without asking the budget: the caller has checked {@link #room}. */
     int write(byte[] from, int at, int bytes) {
         return isEnding ? 0 : buffer.write(from, at, bytes);
     }
 
+    /** How many more bytes the buffer may take. */
     int room() {
-        return buffer.room();
+        return Math.max(0, limit() - buffer.size());
+    }
+
+    /** Written data cannot be given back. So under pressure the buffer takes little more than the peer's window, and a peer that stops reading leaves it almost empty. */
+    private int limit() {
+        int held = buffer.capacity();
+        int share = Math.clamp(budget.share(held), TcpStack.MIN_BUFFER, TcpStack.SEND_BUFFER);
+        if (!budget.isUnderPressure()) {
+            return share;
+        }
+        if (flight.count() > MIN_AVERAGE_SEGMENT + buffer.size() / MIN_AVERAGE_SEGMENT) {
+            return 0;
+        }
+        int wanted = Math.clamp(window.bytes(), Rings.MIN_CAPACITY, share);
+        return wanted <= held || budget.hasBasic(Rings.capacityFor(wanted) - held) ? wanted : held;
+    }
+
+    SendBuffer buffer() {
+        return buffer;
+    }
+
+    int flightMemory() {
+        return flight.memory();
+    }
+
+    /** Gives back the memory that the buffered data does not need. */
+    void trim() {
+        buffer.shrinkTo(0);
+        releaseMemory();
     }
 
     boolean hasSpareMemory() {
@@ -218,7 +256,8 @@ final class Sender {
         // Small segments wait for company (RFC 9293 sections 3.7.4 and 3.8.6.2.1)
         boolean isWorthIt = bytes == size.bytes()
                 || bytes == unsent && (isImmediate || isEnding || flight.isEmpty())
-                || 2 * bytes >= window.widest();
+                || 2 * bytes >= window.widest()
+                || isOverriding;
         return isWorthIt ? bytes : 0;
     }
 
@@ -227,6 +266,7 @@ final class Sender {
     }
 
     private void sendNew(int bytes, long nowNanos) {
+        isOverriding = false;
         int push = bytes == unsent() ? TcpHeader.FLAG_PSH : 0;
         output.sendNew(TcpHeader.FLAG_ACK | push, next, buffer, next - unacknowledged, bytes, size.bytes());
         int end = next + bytes;
@@ -275,6 +315,7 @@ final class Sender {
         if (isNew) {
             buffer.drop(Math.min(acknowledged - unacknowledged, buffer.size()));
             unacknowledged = acknowledged;
+            shrinkToShare();
             trip.forgetBackoff();
             retries = 0;
         }
@@ -308,6 +349,14 @@ final class Sender {
             timer.set(Reason.REORDERING, nowNanos + wait);
         }
         return isNew;
+    }
+
+    /** A ring of twice the share is tolerated, so that a share that hovers at a boundary causes no copying. */
+    private void shrinkToShare() {
+        int held = buffer.capacity();
+        if (held > TcpStack.MIN_BUFFER && buffer.size() <= held / 4 && budget.share(held) <= held / 4) {
+            buffer.shrinkTo(held / 4);
+        }
     }
 
     /** Returns how long to wait for segments that may only have been overtaken; 0: for none. */
@@ -344,12 +393,16 @@ final class Sender {
             boolean isStuck = !isAwaitingOutlet && (unsent() > 0 || isEnding && !isEndSent);
             if (!isStuck) {
                 timer.clear();
+            } else if (window.bytes() > 0) {
+                if (!timer.isFor(Reason.OVERRIDE)) {
+                    timer.set(Reason.OVERRIDE, nowNanos + Math.min(trip.timeout(), MAX_OVERRIDE_TIMEOUT));
+                }
             } else if (!timer.isFor(Reason.ROOM)) {
                 timer.set(Reason.ROOM, nowNanos + trip.timeout());
             }
             return;
         }
-        if (!timer.isFor(Reason.NOTHING) && !timer.isFor(Reason.ROOM)) {
+        if (!timer.isFor(Reason.NOTHING) && !timer.isForWindow()) {
             return;
         }
         long timeout = trip.timeout();
@@ -379,6 +432,10 @@ final class Sender {
                 if (wait > 0) {
                     timer.set(Reason.REORDERING, nowNanos + wait);
                 }
+            }
+            case OVERRIDE -> {
+                isOverriding = true;
+                transmit(nowNanos);
             }
             case ROOM -> {
                 if (++retries > MOST_RETRIES) {
@@ -435,7 +492,7 @@ final class Sender {
     void heard() {
         // A window may have shrunk below what is under way (RFC 9293 section 3.8.6)
         boolean isBeyondWindow = !flight.isEmpty() && Sequence.isAfter(flight.end(0), unacknowledged + window.bytes());
-        if (timer.isFor(Reason.ROOM) || isBeyondWindow) {
+        if (timer.isForWindow() || isBeyondWindow) {
             retries = 0;
         }
     }
@@ -443,6 +500,8 @@ final class Sender {
     void clear() {
         buffer.clear();
         flight.clear();
+        flight.release();
         timer.clear();
+        isAwaitingOutlet = false;
     }
 }

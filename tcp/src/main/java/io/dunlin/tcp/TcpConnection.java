@@ -17,6 +17,8 @@ public final class TcpConnection {
     /** A connection that is silent for so long gives back the memory of its buffers. */
     private static final long IDLE = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long IDLE_UNDER_PRESSURE = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long NEVER = Long.MAX_VALUE;
     private static final int NO_SEGMENT_SIZE = 536; // RFC 9293 section 3.7.1
     private static final int LEAST_SEGMENT = 88; // as Linux's: a smaller one would be all headers
@@ -29,6 +31,7 @@ public final class TcpConnection {
     private final Extensions extensions;
     private final CongestionMarks marks = new CongestionMarks();
     private final Output output;
+    private final ConnectionMemory memory;
     private final KeepAlive keepAlive = new KeepAlive();
     private final RateLimit challenges = new RateLimit(MOST_CHALLENGES);
 
@@ -59,9 +62,10 @@ public final class TcpConnection {
         this.listener = listener;
         this.changed = changed;
         this.extensions = new Extensions(timestampOffset);
-        this.receiver = new Receiver(TcpStack.FIRST_WINDOW, TcpStack.MOST_WINDOW);
+        this.receiver = new Receiver(stack.budget());
         this.output = new Output(stack, ends, extensions, receiver, marks);
-        this.sender = new Sender(output, marks, TcpStack.SEND_BUFFER);
+        this.sender = new Sender(output, marks, stack.budget());
+        this.memory = new ConnectionMemory(stack.budget(), sender, receiver);
         this.state = listener == null ? TcpState.SYN_SENT : TcpState.SYN_RECEIVED;
     }
 
@@ -119,6 +123,19 @@ public final class TcpConnection {
         keepAlive(true);
     }
 
+    /** Sets the values of TCP_KEEPIDLE, TCP_KEEPINTVL and TCP_KEEPCNT. It does not turn keep-alive on or off. */
+    public void keepAliveTiming(Duration idle, Duration interval, int probes) {
+        keepAlive.after(idle.toNanos());
+        keepAlive.probes(interval.toNanos(), probes);
+        settle();
+    }
+
+    /** Charges the heap that the caller holds for this connection to the budget, in place of the previous amount, until the connection is closed. */
+    public void chargeOverhead(int bytes) {
+        memory.ownerHolds(bytes);
+        settle();
+    }
+
     Ends ends() {
         return ends;
     }
@@ -139,7 +156,24 @@ public final class TcpConnection {
 
     /** Takes bytes as {@link #write} does, and sends nothing before {@link #transmit}: pieces that belong together share segments. */
     public int add(byte[] from, int at, int bytes) {
-        return canSend() ? sender.write(from, at, bytes) : 0;
+        return addGranted(from, at, Math.min(bytes, room()));
+    }
+
+    /**
+     * Takes bytes as {@link #add} does, for which an earlier call of {@link #room} reported room. They are taken even if the budget has tightened since, so a relay never has to keep what it
+     * has read from its other side.
+     */
+    public int addGranted(byte[] from, int at, int bytes) {
+        int taken = canSend() ? sender.write(from, at, bytes) : 0;
+        if (taken > 0) {
+            settle();
+        }
+        return taken;
+    }
+
+    /** Returns the number of bytes that were written and that the peer has not acknowledged yet. */
+    public int unacknowledgedBytes() {
+        return sender.buffer().size();
     }
 
     /** Sends what was added, as far as it may be sent now. */
@@ -159,16 +193,27 @@ public final class TcpConnection {
 
     /** Takes out bytes that have arrived, and returns how many; -1 if the other side has ended and all was read. */
     public int read(byte[] into, int at, int bytes) {
-        int taken = receiver.read(into, at, bytes);
+        int taken = peek(into, at, bytes);
         if (taken > 0) {
-            acknowledgeIfDue();
-            settle();
-            return taken;
+            skip(taken);
         }
-        return isEndRead && receiver.available() == 0 ? -1 : 0;
+        return taken;
     }
 
-    /** How many bytes can be read. */
+    /** Copies bytes as {@link #read} does, but leaves them in the buffer. If there were any, call {@link #skip} soon, even if none of them could be used. */
+    public int peek(byte[] into, int at, int bytes) {
+        int copied = receiver.peek(into, at, bytes);
+        return isEndRead && receiver.available() == 0 ? -1 : copied;
+    }
+
+    /** Removes bytes that {@link #peek} has returned. */
+    public void skip(int bytes) {
+        receiver.skip(bytes, stack.now());
+        acknowledgeIfDue();
+        settle();
+    }
+
+    /** How many bytes can be read at least. Under memory pressure {@link #read} may return more, but this is 0 only if there are none. */
     public int available() {
         return receiver.available();
     }
@@ -180,7 +225,21 @@ public final class TcpConnection {
 
     /** How many bytes {@link #write} would take. */
     public int room() {
-        return canSend() ? sender.room() : 0;
+        if (!canSend()) {
+            return 0;
+        }
+        int room = sender.room();
+        if (room == 0 && unacknowledgedBytes() == 0) {
+            memory.writerStarves(stack.now());
+            settle();
+        }
+        return room;
+    }
+
+    /** Returns whether {@link #write} would take enough to be worth waking a writer: a quarter of what the send buffer may hold now. */
+    public boolean isWritable() {
+        int room = room();
+        return room > 0 && room >= unacknowledgedBytes() / 3;
     }
 
     /** Sends small pieces at once (TCP_NODELAY). */
@@ -207,7 +266,8 @@ public final class TcpConnection {
 
     /** Ends both directions. What arrives from now on is refused, and so is what has arrived and was not read (RFC 2525 section 2.17). */
     public void close() {
-        if (receiver.available() > 0 && isConnected()) {
+        memory.ownerHolds(0);
+        if (receiver.available() > 0) {
             abort();
             return;
         }
@@ -215,14 +275,19 @@ public final class TcpConnection {
         end();
         if (state == TcpState.FIN_WAIT_2) {
             afterwards = stack.now() + AFTERWARDS; // the other side may never end
-            settle();
         }
+        settle();
     }
 
-    /** Ends it at once, and tells the other side. */
+    /** Ends it at once, tells the other side, and discards unread data. */
     public void abort() {
         if (state != TcpState.CLOSED && state != TcpState.TIME_WAIT && state != TcpState.SYN_SENT) {
-            stack.reset(ends, sequenceWithoutData(), receiver.next());
+            stack.reset(ends, sequenceWithoutData(), receiver.committed());
+        }
+        if (receiver.available() > 0) {
+            isEndRead = false; // a truncated stream must not look complete
+            hasEnd = false;
+            receiver.discard();
         }
         finish();
         changed.run();
@@ -244,7 +309,7 @@ public final class TcpConnection {
 
     private void takeSyn(Segment syn) {
         SegmentOptions options = syn.options;
-        extensions.begin(options);
+        extensions.begin(options, stack.now());
         marks.begin(syn);
         int offered = options.maximumSegment == 0 ? NO_SEGMENT_SIZE : options.maximumSegment;
         segment = Math.max(LEAST_SEGMENT, Math.min(offered, stack.segment(ends))) - extensions.bytes();
@@ -269,8 +334,7 @@ public final class TcpConnection {
         } else if (state != TcpState.CLOSED) {
             takeNext(segment);
         }
-        acknowledgeIfDue();
-        settle();
+        conclude();
         changed.run();
     }
 
@@ -314,13 +378,12 @@ public final class TcpConnection {
             output.sendSyn(sender.unacknowledged()); // the answer was lost
             return;
         }
-        if (extensions.isOutdated(segment) || !receiver.isInWindow(segment)) {
-            if (!segment.has(TcpHeader.FLAG_RST)) {
-                receiver.acknowledgeAtOnce();
-                if (segment.dataLength > 0 && !extensions.isOutdated(segment)) {
-                    receiver.take(segment, stack.now()); // to say that it came twice
-                }
-            }
+        if (extensions.isOutdated(segment, stack.now())) {
+            challenge(); // limited, or two sides that reject each other's timestamps would never stop
+            return;
+        }
+        if (!receiver.isInWindow(segment) && !isResetBehindEnd(segment)) {
+            takeOutsideWindow(segment);
             return;
         }
         if (segment.has(TcpHeader.FLAG_RST)) {
@@ -334,17 +397,42 @@ public final class TcpConnection {
         if (!segment.has(TcpHeader.FLAG_ACK)) {
             return;
         }
-        extensions.take(segment, receiver.next());
+        extensions.take(segment, receiver.next(), stack.now());
         marks.take(segment);
         if (takeAcknowledgment(segment)) {
             takeData(segment);
         }
     }
 
+    private void takeOutsideWindow(Segment segment) {
+        if (segment.has(TcpHeader.FLAG_RST)) {
+            return;
+        }
+        receiver.acknowledgeAtOnce();
+        if (segment.dataLength > 0 && Sequence.isBefore(segment.sequence, receiver.next())) {
+            receiver.take(segment, stack.now()); // to say that it came twice
+        } else if (receiver.isBehindByRounding(segment) && segment.has(TcpHeader.FLAG_ACK) && isConnected()) {
+            var _ = takeAcknowledgment(segment);
+        }
+    }
+
+    /** Whether a segment is a reset that follows a FIN which has arrived but is not acknowledged yet. */
+    private boolean isResetBehindEnd(Segment segment) {
+        return segment.has(TcpHeader.FLAG_RST) && isEndNext() && segment.sequence == endSequence + 1;
+    }
+
     private void takeReset(Segment reset) {
-        if (reset.sequence != receiver.next()) {
+        boolean isExact =
+                reset.sequence == receiver.next() || reset.sequence == receiver.committed() || isResetBehindEnd(reset);
+        if (!isExact) {
             challenge();
-        } else if (state == TcpState.TIME_WAIT || state == TcpState.CLOSING || state == TcpState.LAST_ACK) {
+            return;
+        }
+        receiver.commitAll(stack.now()); // what arrived before the reset stays readable
+        if (isEndDue()) {
+            takeEnd();
+        }
+        if (state == TcpState.TIME_WAIT || state == TcpState.CLOSING || state == TcpState.LAST_ACK) {
             finish();
         } else {
             fail(state == TcpState.SYN_RECEIVED && listener == null ? TcpFailure.REFUSED : TcpFailure.RESET);
@@ -377,6 +465,9 @@ public final class TcpConnection {
             return false;
         }
         sender.heard();
+        if (receiver.isRetracted()) {
+            sender.window().rewind(segment.sequence);
+        }
         sender.window().take(segment);
         if (!Sequence.isBefore(acknowledgment, sender.unacknowledged())) {
             var _ = sender.acknowledge(segment, stack.now());
@@ -415,11 +506,20 @@ public final class TcpConnection {
             endSequence = segment.sequence + segment.dataLength;
             receiver.acknowledgeAtOnce();
         }
-        if (hasEnd && !isEndRead && endSequence == receiver.next()) {
+        if (isEndDue()) {
             takeEnd();
         } else if (state == TcpState.TIME_WAIT) {
             waitAfterwards();
         }
+    }
+
+    private boolean isEndNext() {
+        return hasEnd && !isEndRead && endSequence == receiver.next();
+    }
+
+    /** Acknowledging a FIN acknowledges all data, so it waits while some is provisional. */
+    private boolean isEndDue() {
+        return isEndNext() && !receiver.isWithholding();
     }
 
     private void takeEnd() {
@@ -460,22 +560,26 @@ public final class TcpConnection {
 
     long due() {
         if (state == TcpState.CLOSED) {
-            return NEVER;
+            return memory.due(); // it may hold unread data
         }
-        return Math.min(
-                Math.min(afterwards, Math.min(questionDue(), spareDue())), Math.min(sender.due(), receiver.due()));
+        if (isEndDue()) {
+            return 0;
+        }
+        long housekeeping = Math.min(Math.min(afterwards, questionDue()), Math.min(spareDue(), memory.due()));
+        return Math.min(housekeeping, Math.min(sender.due(), receiver.due()));
     }
 
     private long spareDue() {
-        return sender.hasSpareMemory() || receiver.hasSpareMemory() ? keepAlive.lastHeard() + IDLE : NEVER;
+        boolean hasSpare = sender.hasSpareMemory() || receiver.buffer().isSpare();
+        return hasSpare ? keepAlive.lastHeard() + (memory.isScarce() ? IDLE_UNDER_PRESSURE : IDLE) : NEVER;
     }
 
     private void releaseSpare() {
         if (sender.hasSpareMemory()) {
             sender.releaseMemory();
         }
-        if (receiver.hasSpareMemory()) {
-            receiver.releaseMemory();
+        if (receiver.buffer().isSpare()) {
+            receiver.buffer().truncate(0);
         }
     }
 
@@ -486,6 +590,16 @@ public final class TcpConnection {
 
     void tick() {
         long now = stack.now();
+        boolean isWriterDue = now >= memory.due() && memory.takeStarvedWriter();
+        if (now >= memory.due() && !memory.check(now)) {
+            failure = TcpFailure.RESET;
+            abort();
+            return;
+        }
+        if (state == TcpState.CLOSED) {
+            settle();
+            return;
+        }
         if (now >= afterwards) {
             finish();
             changed.run();
@@ -503,12 +617,29 @@ public final class TcpConnection {
             changed.run();
             return;
         }
-        acknowledgeIfDue();
-        settle();
+        boolean isEndNew = isEndDue();
+        if (isEndNew) {
+            takeEnd();
+        }
+        conclude();
+        if (isEndNew || isWriterDue) {
+            changed.run();
+        }
     }
 
-    /** Has it hear of the time and of room when it needs them. */
+    /** The last step after a segment or a timer. */
+    private void conclude() {
+        acknowledgeIfDue();
+        if (state == TcpState.TIME_WAIT && !memory.admitsTimeWait()) {
+            finish();
+        } else {
+            settle();
+        }
+    }
+
+    /** Brings its account with the budget, its place in line and its timer up to date. */
     private void settle() {
+        memory.update(state == TcpState.CLOSED, stack.now());
         if (sender.isAwaitingOutlet()) {
             stack.awaitRoom(this);
         }
@@ -541,11 +672,14 @@ public final class TcpConnection {
         finish();
     }
 
-    private void finish() {
+    /** Ends it without telling anybody. Unread data stays readable. */
+    void finish() {
         state = TcpState.CLOSED;
         afterwards = NEVER;
         sender.clear();
+        receiver.commitAll(stack.now());
         stack.forget(this);
+        settle();
         if (listener != null) {
             listener.ended(this);
         }

@@ -25,7 +25,7 @@ public final class TcpStack {
     static final int SEND_BUFFER = 1 << 20;
     static final int FIRST_WINDOW = 1 << 17;
     static final int MOST_WINDOW = 1 << 22;
-    static final int FIRST_WINDOW_OF_SYN = 0xffff;
+    static final int MIN_BUFFER = 1 << 12;
     static final SendBuffer NO_DATA = new SendBuffer(1);
 
     private final List<IpAddress> addresses;
@@ -33,6 +33,7 @@ public final class TcpStack {
     private final RandomGenerator random;
     private final InitialNumbers numbers;
     private final Outlet outlet;
+    private final BufferBudget budget;
     private final SegmentWriter writer;
     private final Segment segment = new Segment();
     private final EndsTable<TcpConnection> connections;
@@ -68,6 +69,20 @@ public final class TcpStack {
      * @param outlet takes packets
      */
     public TcpStack(List<IpAddress> addresses, int mtu, RandomGenerator random, Outlet outlet) {
+        this(addresses, mtu, random, outlet, BufferBudget.ofHeap());
+    }
+
+    /**
+     * Creates a TCP stack that shares its memory with others. The other constructors give the stack a budget of its own.
+     *
+     * @param addresses the host's own addresses
+     * @param mtu the largest packet that it sends, in bytes, except for those that the outlet segments
+     * @param random a source of unpredictable numbers
+     * @param outlet takes packets
+     * @param budget limits the memory of all connections
+     */
+    public TcpStack(List<IpAddress> addresses, int mtu, RandomGenerator random, Outlet outlet, BufferBudget budget) {
+        this.budget = budget;
         this.addresses = List.copyOf(addresses);
         this.mtu = mtu;
         this.random = random;
@@ -75,6 +90,16 @@ public final class TcpStack {
         this.connections = new EndsTable<>(TcpConnection::ends, random.nextLong());
         this.outlet = outlet;
         this.writer = new SegmentWriter(outlet);
+    }
+
+    /** Returns the budget that its connections are charged to. */
+    public BufferBudget budget() {
+        return budget;
+    }
+
+    /** Returns a snapshot of all connections, including those in TIME_WAIT. */
+    public List<TcpConnection> connections() {
+        return connections.all();
     }
 
     Outlet outlet() {
@@ -110,7 +135,7 @@ public final class TcpStack {
      *
      * @param ownPort 0: any that is free
      * @param changed runs whenever something about it has changed
-     * @return null if the host has no address of that IP version, or the port is not free
+     * @return null if the host has no address of that IP version, the port is not free, or the budget {@linkplain BufferBudget#isFull is full}
      */
     public @Nullable TcpConnection connect(IpAddress remote, int port, int ownPort, Runnable changed) {
         for (IpAddress local : addresses) {
@@ -126,12 +151,12 @@ public final class TcpStack {
      *
      * @param ownPort 0: any that is free
      * @param changed runs whenever something about it has changed
-     * @return null if the port is not free
+     * @return null if the port is not free, or the budget {@linkplain BufferBudget#isFull is full}
      */
     public @Nullable TcpConnection connectFrom(
             IpAddress local, int ownPort, IpAddress remote, int port, Runnable changed) {
         Ends ends = ownPort == 0 ? free(local, remote, port) : new Ends(local, ownPort, remote, port);
-        if (ends == null || connections.get(ends) != null) {
+        if (ends == null || connections.get(ends) != null || !budget.admitsConnection()) {
             return null;
         }
         var connection = new TcpConnection(this, ends, null, numbers.timestampOffset(ends), changed);
@@ -193,7 +218,10 @@ public final class TcpStack {
 
     void forget(TcpConnection connection) {
         timers.remove(connection);
-        line.remove(connection);
+        if (connection.isInLine) {
+            connection.isInLine = false;
+            line.remove(connection);
+        }
         connections.remove(connection);
     }
 
@@ -268,14 +296,14 @@ public final class TcpStack {
             return;
         }
         if (connection != null) {
-            forget(connection);
+            connection.finish();
         }
         var ends = new Ends(
                 IpHeader.destination(packet, ip),
                 segment.destinationPort,
                 IpHeader.source(packet, ip),
                 segment.sourcePort);
-        if (standIn != null || addresses.contains(ends.local())) {
+        if (standIn != null || addresses.contains(ends.local()) || Loopback.isBetween(ends.local(), ends.remote())) {
             takeFirst(ends);
         }
     }
@@ -297,7 +325,7 @@ public final class TcpStack {
         boolean isBeginning = segment.has(TcpHeader.FLAG_SYN) && !segment.has(TcpHeader.FLAG_ACK);
         if (isBeginning && standIn != null) {
             standIn.take(ends, segment);
-        } else if (listener == null || !isBeginning) {
+        } else if (listener == null || !isBeginning || !budget.admitsConnection()) {
             refuse(ends, segment);
         } else if (listener.hasRoom()) {
             var _ = answer(ends, listener, segment);
@@ -373,5 +401,6 @@ public final class TcpStack {
         }
         listeners.values().stream().flatMap(List::stream).toList().forEach(TcpListener::close);
         connections.all().forEach(TcpConnection::abort);
+        timers.all().forEach(TcpConnection::abort); // closed ones whose data was never read
     }
 }

@@ -1,6 +1,8 @@
 package io.dunlin.tcp;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,11 @@ final class Timers {
             sink(last, due[count], at);
             raise(last, due[last.timer], last.timer);
         }
+    }
+
+    /** Returns a snapshot of the connections that have a timer. */
+    List<TcpConnection> all() {
+        return Arrays.stream(heap, 0, count).map(Objects::requireNonNull).toList();
     }
 
     /** Takes out a connection that has something to do; null: none has. */
