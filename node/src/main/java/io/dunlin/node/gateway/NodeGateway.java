@@ -24,7 +24,7 @@ public final class NodeGateway {
      * @param random nobody else can guess its numbers
      */
     public NodeGateway(GatewayRules rules, Echo echo, LongSupplier nanoClock, RandomGenerator random) {
-        this.reach = new Reach(rules);
+        this.reach = new Reach(rules, nanoClock);
         this.pings = new Pings(echo);
         this.nanoClock = nanoClock;
         this.random = random;
