@@ -32,8 +32,10 @@ public final class Replicas {
 
         public Exchange {
             if (atATime < 0 || pause.isNegative()) {
-                throw new IllegalArgumentException(atATime + " tasks at a time, " + pause.toMillis()
-                        + " ms apart: neither can be less than nothing");
+                throw new IllegalArgumentException(
+                        atATime < 0
+                                ? "the update parallelism must not be negative: " + atATime
+                                : "the update delay must not be negative: " + pause);
             }
         }
     }

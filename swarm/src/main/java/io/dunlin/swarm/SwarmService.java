@@ -41,6 +41,14 @@ public interface SwarmService {
         return "";
     }
 
+    /**
+     * Says why its stored settings cannot be read; empty if they can. Such a service can be listed and removed, but not updated or scheduled, and the
+     * other methods return neutral values for the unreadable parts.
+     */
+    default String error() {
+        return "";
+    }
+
     /** The nodes that offer it, as far as the one that was asked hears of them: it has to take part in the network. */
     List<String> nodes();
 

@@ -46,6 +46,9 @@ public final class TaskSpec {
             List.of("HUP", "INT", "QUIT", "ABRT", "KILL", "USR1", "USR2", "ALRM", "TERM", "CONT", "WINCH");
     private static final Duration USUAL_GRACE = Duration.ofSeconds(10);
 
+    /** Longer than anybody waits, and short enough to count in nanoseconds. */
+    private static final Duration MAX_GRACE = Duration.ofDays(365);
+
     /** By names, as they travel. */
     private final SortedMap<String, List<String>> values;
 
@@ -107,7 +110,10 @@ public final class TaskSpec {
      */
     public static TaskSpec of(String kind, String... command) {
         if (kind.isBlank() || command.length == 0 || command[0].isBlank()) {
-            throw new IllegalArgumentException("a task runs something: " + kind + " " + List.of(command));
+            throw new IllegalArgumentException(
+                    kind.isBlank()
+                            ? "the kind of task is empty"
+                            : "the " + kind + " is empty: give the one that the tasks are to run");
         }
         var values = new TreeMap<String, List<String>>();
         values.put(KIND, List.of(kind));
@@ -152,7 +158,9 @@ public final class TaskSpec {
     /** Adds a variable. */
     public TaskSpec environment(String name, String value) {
         if (name.isEmpty() || name.contains("=")) {
-            throw new IllegalArgumentException("variable \"" + name + "\": its name has no \"=\", and is not empty");
+            // What follows an equals sign is probably the value, which may be a password.
+            throw new IllegalArgumentException(
+                    "variable \"" + name.split("=", -1)[0] + "\": its name must not be empty or contain \"=\"");
         }
         var all = new ArrayList<>(withoutVariable(name));
         all.add(name + "=" + value);
@@ -254,13 +262,16 @@ public final class TaskSpec {
      * Says how it ends when it is told to.
      *
      * @param signal such as TERM; null: the image's, and TERM for programs
-     * @param grace after which it is killed. Its connections have as much to end before the signal
+     * @param grace after which it is killed, up to 365 days. Its connections have as much to end before the signal
      */
     public TaskSpec stop(@Nullable String signal, Duration grace) {
-        if (grace.isNegative() || signal != null && !SIGNALS.contains(signal.replaceFirst("^SIG", ""))) {
+        if (signal != null && !SIGNALS.contains(signal.replaceFirst("^SIG", ""))) {
             throw new IllegalArgumentException(
-                    "signal " + signal + ", and " + grace.toMillis() + " ms for the end: allowed are the signals "
-                            + SIGNALS + ", and a time that is not less than nothing");
+                    "unknown stop signal " + signal + ": expected one of " + String.join(", ", SIGNALS));
+        }
+        if (grace.isNegative() || grace.compareTo(MAX_GRACE) > 0) {
+            throw new IllegalArgumentException("the stop grace period must be between 0 and " + MAX_GRACE.toHours()
+                    + "h, not " + grace.toSeconds() + "s");
         }
         TaskSpec other = with(GRACE, Long.toString(grace.toMillis()));
         return signal == null ? other : other.with(SIGNAL, signal.replaceFirst("^SIG", ""));
@@ -323,7 +334,10 @@ public final class TaskSpec {
     }
 
     public Duration stopGrace() {
-        return one(GRACE).map(Long::parseLong).map(Duration::ofMillis).orElse(USUAL_GRACE);
+        // Earlier releases stored any length, and a task with one that overflows could never be stopped.
+        return one(GRACE)
+                .map(millis -> Duration.ofMillis(Math.clamp(Long.parseLong(millis), 0, MAX_GRACE.toMillis())))
+                .orElse(USUAL_GRACE);
     }
 
     public Restart restart() {

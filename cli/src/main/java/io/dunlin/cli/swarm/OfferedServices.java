@@ -1,38 +1,32 @@
 package io.dunlin.cli.swarm;
 
-import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.cli.upkeep.KeptNetworks;
 import io.dunlin.cli.upkeep.Wanted;
 import io.dunlin.cluster.manager.Membership;
-import io.dunlin.swarm.overlay.OfferedService;
 import io.dunlin.swarm.overlay.SwarmServices;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /** Has a node offer the services that the swarm has in its networks, as they are now. */
 final class OfferedServices implements AutoCloseable {
-    private final KeptNetworks networks;
-    private final Consumer<String> lines;
+    private final AcceptedServices accepted;
     private final SwarmServices services;
 
     OfferedServices(Membership membership, KeptNetworks networks, Consumer<String> lines) {
-        this.networks = networks;
-        this.lines = lines;
-        this.services = new SwarmServices(membership, this::offer, lines);
+        this.accepted = new AcceptedServices(all -> {
+            var _ = networks.change(wanted -> wanted.ofSwarm(all));
+        });
+        this.services = new SwarmServices(membership, accepted::offer, lines);
     }
 
     /** Adds the services that the swarm has in these networks now. Networks that the node has just joined need that. */
     Wanted complete(Wanted wanted) {
-        return wanted.ofSwarm(services.now());
+        return wanted.ofSwarm(accepted.withoutRefused(services.now()));
     }
 
-    private void offer(Map<String, List<OfferedService>> all) {
-        try {
-            var _ = networks.change(wanted -> wanted.ofSwarm(all));
-        } catch (BadInput e) {
-            lines.accept("the swarm's services stay as they were here: " + e.getMessage());
-        }
+    /** Returns one line for each current reason why this node does not offer a service. */
+    List<String> troubles() {
+        return services.troubles();
     }
 
     @Override

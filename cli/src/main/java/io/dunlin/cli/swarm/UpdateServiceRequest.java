@@ -9,6 +9,7 @@ import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.manage.TaskRules;
 import io.dunlin.swarm.overlay.TaskSettings;
 import java.io.IOException;
 import java.util.Optional;
@@ -60,11 +61,14 @@ record UpdateServiceRequest(Swarm swarm) implements Request {
         if (change.isEmpty()) {
             return Optional.empty();
         }
+        if (!service.error().isEmpty()) {
+            throw new BadInput("service " + service.spec().name() + " cannot be updated: " + service.error());
+        }
         TaskSpec before = service.tasks()
                 .orElseThrow(() -> new BadInput("service " + service.spec().name()
                         + " has no tasks of the swarm: its backends were attached one by one"));
         TaskChange.Tasks after = change.get().change(new TaskChange.Tasks(before, service.replicas()));
-        var _ = TaskSettings.of(after.spec(), after.replicas()); // refuses what managers could not read
+        TaskRules.check(TaskSettings.of(before, service.replicas()), TaskSettings.of(after.spec(), after.replicas()));
         return Optional.of(after);
     }
 }

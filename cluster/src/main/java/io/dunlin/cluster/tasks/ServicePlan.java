@@ -5,6 +5,7 @@ import io.dunlin.cluster.state.TaskPhase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -302,7 +303,7 @@ final class ServicePlan {
                 .pause()
                 .minus(observed.running().getOrDefault(current.get().id(), Duration.ZERO));
         if (left.isPositive()) {
-            again = left.compareTo(again) < 0 ? left : again;
+            again = Collections.min(List.of(again, left, ServiceTasks.MAX_PAUSE));
         }
         return left.isPositive();
     }

@@ -35,6 +35,9 @@ public record ServiceTasks(
     /** More than a swarm runs, and less than what would fill the managers' memory by a slip of the hand. */
     public static final int MOST = 10_000;
 
+    /** The longest update delay that is accepted, and that the scheduler waits at a time for one that an earlier release accepted. */
+    public static final Duration MAX_PAUSE = Duration.ofDays(365);
+
     /** Managers keep what a task runs with each of them. */
     private static final int MOST_TEXT = 16 << 20;
 
@@ -70,8 +73,8 @@ public record ServiceTasks(
 
         public Renewal {
             if (atATime < 0 || pause.isNegative()) {
-                throw new IllegalArgumentException(atATime + " tasks at a time, and " + pause.toMillis()
-                        + " ms between them: neither can be less than nothing");
+                throw new IllegalArgumentException(
+                        "the update parallelism and delay must not be negative: " + atATime + ", " + pause);
             }
         }
     }
@@ -107,10 +110,26 @@ public record ServiceTasks(
     /**
      * Reads the settings of a service that {@linkplain ServiceEntry#hasTasks() has tasks}.
      *
-     * @throws IllegalArgumentException if a later version wrote them
+     * @throws IllegalArgumentException if they cannot be read
      */
     public static ServiceTasks of(ServiceEntry service) {
         return read(service.settings());
+    }
+
+    /** Returns how many tasks a service asks for at most on so many nodes, without reading its other settings; 0 if that cannot be read. */
+    public static long count(ServiceEntry service, int nodes) {
+        try {
+            long replicas = number(service.settings(), REPLICAS);
+            return replicas == ON_EVERY_NODE ? nodes : Math.clamp(replicas, 0, MOST);
+        } catch (NumberFormatException _) {
+            return 0; // such a service is not scheduled, and the scheduler reports it
+        }
+    }
+
+    /** Tells an operator that the settings of a service cannot be read, and what to do. */
+    public static String unreadable(String reason) {
+        return "its stored settings cannot be read (" + reason.replaceAll("\\p{Cc}", " ")
+                + "): remove the service and create it again, or upgrade this node if a later version wrote them";
     }
 
     private static ServiceTasks read(Map<String, String> settings) {

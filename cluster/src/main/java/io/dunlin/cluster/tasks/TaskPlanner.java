@@ -24,6 +24,9 @@ public final class TaskPlanner {
     /** Each task has what it runs with it, and an entry of the managers' log has its limits. */
     private static final int MOST_AT_ONCE = 500;
 
+    /** The same limit in characters of task specifications. A single task may exceed it. */
+    private static final int MAX_TEXT_AT_ONCE = 1 << 20;
+
     private TaskPlanner() {}
 
     /**
@@ -32,9 +35,15 @@ public final class TaskPlanner {
      * @param command begins and ends tasks. It may have nothing to do
      * @param failing services that are to go back to what they ran before, with what fails, by their ids
      * @param waiting why a service does not get all its tasks, by its id, for people
+     * @param errors why a service could not be planned at all, by its id. Its tasks stay as they are, and it is also in {@code waiting}
      * @param again how long it takes until there is more to do if nothing else happens
      */
-    public record Step(PlanTasks command, Map<String, String> failing, Map<String, String> waiting, Duration again) {
+    public record Step(
+            PlanTasks command,
+            Map<String, String> failing,
+            Map<String, String> waiting,
+            Map<String, String> errors,
+            Duration again) {
         /** There is nothing more to do. */
         public static final Duration NEVER = Duration.ofDays(1_000_000);
 
@@ -54,14 +63,21 @@ public final class TaskPlanner {
         Map<String, List<TaskEntry>> byService =
                 state.tasks().stream().collect(Collectors.groupingBy(TaskEntry::service));
         var waiting = new HashMap<String, String>();
+        var errors = new HashMap<String, String>();
         var failing = new HashMap<String, String>();
         var plans = new LinkedHashMap<String, ServicePlan>();
         for (ServiceEntry service : state.services()) {
             if (!service.hasTasks()) {
                 continue;
             }
+            ServiceTasks wanted;
             try {
-                ServiceTasks wanted = ServiceTasks.of(service);
+                wanted = ServiceTasks.of(service);
+            } catch (RuntimeException e) {
+                errors.put(service.id(), ServiceTasks.unreadable(String.valueOf(e.getMessage())));
+                continue;
+            }
+            try {
                 var plan = new ServicePlan(
                         service.id(), wanted, candidates, byService.getOrDefault(service.id(), List.of()), observed);
                 if (plan.isFailing()
@@ -70,8 +86,8 @@ public final class TaskPlanner {
                 }
                 plan.tidy();
                 plans.put(service.id(), plan);
-            } catch (IllegalArgumentException e) {
-                waiting.put(service.id(), "a later version made it, upgrade the managers: " + e.getMessage());
+            } catch (RuntimeException e) {
+                errors.put(service.id(), internalError(e));
             }
         }
         var begun = new ArrayList<TaskEntry>();
@@ -83,8 +99,13 @@ public final class TaskPlanner {
                 .toList();
         for (Map.Entry<String, ServicePlan> each : order) {
             ServicePlan plan = each.getValue();
-            if (!failing.containsKey(each.getKey())) {
-                plan.complete(ids);
+            try {
+                if (!failing.containsKey(each.getKey())) {
+                    plan.complete(ids);
+                }
+            } catch (RuntimeException e) {
+                errors.put(each.getKey(), internalError(e));
+                continue;
             }
             begun.addAll(plan.begun);
             ended.addAll(plan.ended);
@@ -93,8 +114,26 @@ public final class TaskPlanner {
                 waiting.put(each.getKey(), plan.waits);
             }
         }
-        List<TaskEntry> first = begun.subList(0, Math.min(begun.size(), MOST_AT_ONCE)); // the next step has the others
-        return new Step(new PlanTasks(state.taskPlans(), first, ended), failing, waiting, again);
+        waiting.putAll(errors);
+        return new Step(new PlanTasks(state.taskPlans(), firstBatch(begun), ended), failing, waiting, errors, again);
+    }
+
+    private static String internalError(RuntimeException failure) {
+        return "the scheduler failed on it: " + failure;
+    }
+
+    /** Returns as many tasks as fit into one log entry. The next step begins the others. */
+    private static List<TaskEntry> firstBatch(List<TaskEntry> begun) {
+        long text = 0;
+        int count = 0;
+        while (count < Math.min(begun.size(), MOST_AT_ONCE)) {
+            text += begun.get(count).run().length();
+            if (count > 0 && text > MAX_TEXT_AT_ONCE) {
+                break;
+            }
+            count++;
+        }
+        return begun.subList(0, count);
     }
 
     private static Map<String, Candidate> candidates(ClusterState state, Observed observed) {

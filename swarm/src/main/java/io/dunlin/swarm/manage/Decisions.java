@@ -5,17 +5,24 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import java.io.IOException;
+import java.util.Optional;
 
-/** What managers decided, for those who asked. */
+/** Proposes changes to the managers, and turns their refusals into exceptions. */
 final class Decisions {
     private Decisions() {}
 
     /**
-     * Has something changed, and the swarm use a later format first where the change needs that.
+     * Validates a command and commits it. If it needs a later format level, the swarm is raised to that first.
      *
-     * @throws IllegalStateException if it was refused, and why
+     * @throws IllegalArgumentException if it breaks a rule of {@link Proposals}; nothing has entered the log then
+     * @throws IllegalStateException if the managers refused it
      */
     static void make(Agreement manager, Command command) throws IOException {
+        Optional<String> violation =
+                manager.read(state -> Proposals.violation(state, command)).or(() -> Proposals.unreadable(command));
+        if (violation.isPresent()) {
+            throw new IllegalArgumentException(violation.get());
+        }
         int level = command.leastLevel();
         if (manager.read(ClusterState::level) < level) {
             require(manager.change(new Command.RaiseLevel(level)));

@@ -10,10 +10,13 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.AddressPlan;
+import io.dunlin.ipam.Family;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmNetworkSpec;
+import io.dunlin.vxlan.InnerMtu;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -24,7 +27,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The networks of a swarm. */
-record ManagedNetworks(SwarmPart part, Host host) {
+record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
+    /** RFC 8200 section 5. */
+    private static final int MIN_IPV6_MTU = 1280;
+
+    private static final int MAX_MTU = 65_535;
+
     /** A network as it was. */
     private record Described(
             String id,
@@ -96,8 +104,25 @@ record ManagedNetworks(SwarmPart part, Host host) {
     SwarmNetwork create(SwarmNetworkSpec spec) throws IOException {
         Agreement manager = part.requireManager();
         NetworkEntry entry = entry(spec);
-        Decisions.require(manager.change(new Command.CreateNetwork(entry)));
+        checkMtu(entry, entry.subnets().stream().anyMatch(plan -> plan.subnet().family() == Family.IPV6));
+        Decisions.make(manager, new Command.CreateNetwork(entry));
         return manager.find(state -> state.network(entry.id()).map(each -> describe(state, each)));
+    }
+
+    /** Refuses an underlay MTU with which no node could join the network. */
+    private void checkMtu(NetworkEntry network, boolean hasIpv6) {
+        IpAddress dataPath = node.config().dataPath();
+        boolean isUnderlayIpv4 = dataPath == null || dataPath.isIpv4();
+        int minInner = hasIpv6 ? MIN_IPV6_MTU : InnerMtu.LEAST;
+        int min = minInner;
+        while (InnerMtu.of(min, isUnderlayIpv4, network.isEncrypted()) < minInner) {
+            min++; // the overhead of encryption depends on the size, because of padding
+        }
+        if (network.mtu() != 0 && (network.mtu() < min || network.mtu() > MAX_MTU)) {
+            throw new IllegalArgumentException("network " + network.name() + ": the underlay MTU must be between " + min
+                    + " and " + MAX_MTU + ", not " + network.mtu() + " (" + (hasIpv6 ? "IPv6" : "IPv4") + " needs "
+                    + minInner + " bytes, and encapsulation takes " + (min - minInner) + ")");
+        }
     }
 
     private NetworkEntry entry(SwarmNetworkSpec spec) {

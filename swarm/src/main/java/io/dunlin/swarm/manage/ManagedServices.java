@@ -4,7 +4,6 @@ import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.manager.Agreement;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.SwarmPart;
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -20,7 +19,6 @@ import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.PublishedPorts;
 import io.dunlin.swarm.overlay.ServiceSettings;
-import io.dunlin.swarm.overlay.TaskSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +39,8 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
             Optional<TaskSpec> tasks,
             Replicas replicas,
             int running,
-            String waitsFor)
+            String waitsFor,
+            String error)
             implements SwarmService {}
 
     List<SwarmService> all() throws IOException {
@@ -71,19 +70,21 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
                 .map(OverlayNetwork::services)
                 .flatMap(services -> services.status(service.name()).stream())
                 .findFirst();
-        Optional<ServiceTasks> tasks = service.hasTasks() ? Optional.of(ServiceTasks.of(service)) : Optional.empty();
+        StoredService stored = StoredService.read(service);
         ManagedTasks.Summary summary = summaries.getOrDefault(service.id(), ManagedTasks.Summary.NONE);
+        String error = stored.error().isEmpty() ? "" : ServiceTasks.unreadable(stored.error());
         return new Described(
                 service.id(),
                 network,
-                ServiceSettings.spec(service),
-                PublishedPorts.of(service),
+                stored.spec(),
+                stored.published(),
                 seen.map(ServiceStatus::nodes).orElse(List.of()),
                 seen.map(ServiceStatus::backends).orElse(List.of()),
-                tasks.map(ServiceTasks::run).map(TaskSettings::read),
-                tasks.map(TaskSettings::replicas).orElse(Replicas.of(0)),
+                stored.tasks(),
+                stored.replicas(),
                 summary.running(),
-                summary.waitsFor());
+                error.isEmpty() ? summary.waitsFor() : error,
+                error);
     }
 
     private String networkOf(ServiceEntry service) throws IOException {
@@ -97,24 +98,26 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
     }
 
     SwarmService create(@Nullable String network, ServiceSpec spec, List<PublishedPort> published) throws IOException {
-        return create(manager -> manager.read(state -> network(state, network)), spec, published, Optional.empty());
+        return create(networks -> network(networks, network), spec, published, Optional.empty());
     }
 
     /** @param network null: the only one there is, and where there is none that of published ports */
     SwarmService create(@Nullable String network, ServiceSpec spec, List<PublishedPort> published, ServiceTasks tasks)
             throws IOException {
-        return create(manager -> manager.read(state -> ofTasks(state, network)), spec, published, Optional.of(tasks));
+        TaskRules.check(tasks);
+        return create(networks -> ofTasks(networks, network), spec, published, Optional.of(tasks));
     }
 
-    private static NetworkEntry ofTasks(ClusterState state, @Nullable String name) {
-        boolean isOnlyIngress = state.networks().stream().allMatch(NetworkEntry::isIngress);
+    private static NetworkEntry ofTasks(List<NetworkEntry> networks, @Nullable String name) {
+        boolean isOnlyIngress = networks.stream().allMatch(NetworkEntry::isIngress);
         return name == null && isOnlyIngress
-                ? state.networks().stream().findFirst().orElseGet(() -> network(state, null))
-                : network(state, name);
+                ? networks.stream().findFirst().orElseGet(() -> network(networks, null))
+                : network(networks, name);
     }
 
+    /** Chooses the network of a new service. It runs on the caller's thread, so that a refusal reaches the caller unchanged. */
     private interface Choice {
-        NetworkEntry network(Agreement manager) throws IOException;
+        NetworkEntry network(List<NetworkEntry> networks);
     }
 
     private SwarmService create(
@@ -122,7 +125,7 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
             throws IOException {
         PublishedPort.check(spec, published);
         Agreement manager = part.requireManager();
-        NetworkEntry in = choice.network(manager);
+        NetworkEntry in = choice.network(manager.read(state -> List.copyOf(state.networks())));
         ServiceEntry plain =
                 PublishedPorts.set(ServiceSettings.entry(Identifiers.next(host.random()), in.id(), spec), published);
         ServiceEntry entry = tasks.map(all ->
@@ -134,7 +137,7 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
 
     SwarmService publish(@Nullable String network, String name, List<PublishedPort> published) throws IOException {
         Agreement manager = part.requireManager();
-        SwarmService before = find(network, name);
+        SwarmService before = findReadable(network, name);
         PublishedPort.check(before.spec(), published);
         ServiceEntry entry = PublishedPorts.set(manager.find(state -> state.service(before.id())), published);
         Decisions.make(manager, new Command.UpdateService(entry.id(), entry.ports(), entry.settings()));
@@ -142,8 +145,8 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
                 manager.find(state -> state.service(entry.id()).filter(each -> PublishedPorts.has(each, published))));
     }
 
-    private static NetworkEntry network(ClusterState state, @Nullable String name) {
-        List<NetworkEntry> all = state.networks().stream()
+    private static NetworkEntry network(List<NetworkEntry> networks, @Nullable String name) {
+        List<NetworkEntry> all = networks.stream()
                 .filter(network -> name == null
                         ? !network.isIngress()
                         : network.name().equalsIgnoreCase(name) || network.id().equals(name))
@@ -178,6 +181,16 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
                             : "several networks have a service " + name + ": choose one with --network");
         }
         return found.getFirst();
+    }
+
+    /** Finds a service that is about to be updated. An update would replace unreadable settings by their substitutes. */
+    SwarmService findReadable(@Nullable String network, String name) throws IOException {
+        SwarmService service = find(network, name);
+        if (!service.error().isEmpty()) {
+            throw new IllegalStateException(
+                    "service " + service.spec().name() + " cannot be updated: " + service.error());
+        }
+        return service;
     }
 
     SwarmService remove(@Nullable String network, String name) throws IOException {

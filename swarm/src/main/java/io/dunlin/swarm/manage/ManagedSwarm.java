@@ -36,7 +36,7 @@ public final class ManagedSwarm implements Swarm {
     public ManagedSwarm(SwarmPart part, Host host, OverlayNode node) {
         this.part = part;
         this.nodes = new ManagedNodes(part, node);
-        this.networks = new ManagedNetworks(part, host);
+        this.networks = new ManagedNetworks(part, host, node);
         this.secrets = new ManagedSecrets(part, host);
         this.tasks = new ManagedTasks(part, host);
         this.services = new ManagedServices(part, host, node, tasks);
@@ -132,14 +132,14 @@ public final class ManagedSwarm implements Swarm {
     @Override
     public SwarmService updateTasks(@Nullable String network, String service, TaskSpec spec, Replicas replicas)
             throws IOException {
-        SwarmService before = ofTasks(network, service);
+        SwarmService before = updatable(network, service);
         tasks.update(before.id(), spec, replicas);
         return services.find(network, before.id());
     }
 
     @Override
     public SwarmService rollBack(@Nullable String network, String service) throws IOException {
-        SwarmService before = ofTasks(network, service);
+        SwarmService before = updatable(network, service);
         tasks.rollBack(before.id());
         return services.find(network, before.id());
     }
@@ -156,7 +156,15 @@ public final class ManagedSwarm implements Swarm {
 
     private SwarmService ofTasks(@Nullable String network, String name) throws IOException {
         var _ = part.requireManager(); // a worker knows services, and not what runs them
-        SwarmService service = services.find(network, name);
+        return withTasks(services.find(network, name));
+    }
+
+    private SwarmService updatable(@Nullable String network, String name) throws IOException {
+        var _ = part.requireManager();
+        return withTasks(services.findReadable(network, name));
+    }
+
+    private static SwarmService withTasks(SwarmService service) {
         if (service.tasks().isEmpty()) {
             throw new IllegalStateException("service " + service.spec().name()
                     + " has no tasks of the swarm: its backends were attached one by one");

@@ -46,11 +46,9 @@ record ManagedTasks(SwarmPart part, Host host) {
     void update(String id, TaskSpec spec, Replicas replicas) throws IOException {
         Agreement manager = part.requireManager();
         ServiceEntry before = manager.find(state -> state.service(id));
-        set(
-                manager,
-                before,
-                TaskSettings.of(spec, replicas)
-                        .in(before.settings(), host.clock().millis()));
+        ServiceTasks tasks = TaskSettings.of(spec, replicas);
+        TaskRules.check(ServiceTasks.of(before), tasks);
+        set(manager, before, tasks.in(before.settings(), host.clock().millis()));
     }
 
     void rollBack(String id) throws IOException {
@@ -125,7 +123,7 @@ record ManagedTasks(SwarmPart part, Host host) {
                 service + "." + (task.slot() == 0 ? node : task.slot()),
                 service,
                 node,
-                TaskSettings.read(task.run()),
+                StoredService.task(task.run()),
                 state(task),
                 Instant.ofEpochMilli(task.sinceMillis()),
                 task.text());

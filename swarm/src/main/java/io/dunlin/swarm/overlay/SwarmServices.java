@@ -5,22 +5,32 @@ import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.tasks.ServiceTasks;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Tells which services the swarm has in a node's networks, whenever that changes. On a thread of its own: who hears the news must not wait for endpoints, which may wait for
  * news themselves.
  */
 public final class SwarmServices implements AutoCloseable {
+    /** After a failure the services are offered again at this interval, also without news. */
+    private static final Duration RETRY = Duration.ofSeconds(15);
+
+    private static final String OFFERING = "cannot apply the swarm's services on this node";
+
     private final SwarmPart part;
     private final Consumer<Map<String, List<OfferedService>>> offer;
-    private final Consumer<String> lines;
+    private final Troubles troubles;
+    private final Troubles unreadable;
     private final BlockingQueue<News> last = new ArrayBlockingQueue<>(1);
     private final Consumer<News> listener = this::heard;
     private final Thread thread;
@@ -28,13 +38,14 @@ public final class SwarmServices implements AutoCloseable {
     /**
      * Begins to tell.
      *
-     * @param offer takes all services by the names of their networks
+     * @param offer takes all services by the names of their networks. If it throws, it is called again later
      * @param lines gets what cannot be offered, for people
      */
     public SwarmServices(SwarmPart part, Consumer<Map<String, List<OfferedService>>> offer, Consumer<String> lines) {
         this.part = part;
         this.offer = offer;
-        this.lines = lines;
+        this.troubles = new Troubles(lines);
+        this.unreadable = new Troubles(lines);
         this.thread = Thread.ofVirtual().name("dunlin-swarm-services").start(this::run);
         part.listen(listener);
     }
@@ -47,36 +58,59 @@ public final class SwarmServices implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                offer.accept(services(last.take().view()));
+                News news = troubles.all().isEmpty() ? last.take() : last.poll(RETRY.toMillis(), TimeUnit.MILLISECONDS);
+                Optional.ofNullable(news).or(part::news).ifPresent(this::apply);
             }
         } catch (InterruptedException e) {
             // the node is ending
         }
     }
 
-    /** Returns the services that there are now, by the names of their networks. */
-    public Map<String, List<OfferedService>> now() {
-        return services(part.news().orElseThrow().view());
+    private void apply(News news) {
+        try {
+            var skipped = new HashMap<String, String>();
+            Map<String, List<OfferedService>> services = services(news.view(), skipped);
+            unreadable.replace(skipped);
+            offer.accept(services);
+            troubles.clear(OFFERING);
+        } catch (RuntimeException | VirtualMachineError e) {
+            if (!Thread.currentThread().isInterrupted()) {
+                troubles.raise(OFFERING, e);
+            }
+        }
     }
 
-    private Map<String, List<OfferedService>> services(NodeView view) {
+    /** Returns one line for each current reason why this node does not offer a service. Thread-safe. */
+    public List<String> troubles() {
+        return Stream.concat(troubles.all().stream(), unreadable.all().stream()).toList();
+    }
+
+    /** Returns the services that there are now, by the names of their networks. */
+    public Map<String, List<OfferedService>> now() {
+        return services(part.news().orElseThrow().view(), new HashMap<>());
+    }
+
+    /** @param skipped gets the reason for each service that cannot be read */
+    private static Map<String, List<OfferedService>> services(NodeView view, Map<String, String> skipped) {
         Map<String, List<OfferedService>> byNetwork = new HashMap<>();
         for (NetworkEntry network : view.networks()) {
             byNetwork.put(
                     network.name(),
                     view.services().stream()
                             .filter(service -> service.network().equals(network.id()))
-                            .flatMap(service -> offered(service).stream())
+                            .flatMap(service -> offered(service, skipped).stream())
                             .toList());
         }
         return byNetwork;
     }
 
-    private Optional<OfferedService> offered(ServiceEntry service) {
+    private static Optional<OfferedService> offered(ServiceEntry service, Map<String, String> skipped) {
         try {
             return Optional.of(new OfferedService(ServiceSettings.spec(service), PublishedPorts.of(service)));
-        } catch (IllegalStateException | IllegalArgumentException e) {
-            lines.accept("service " + service.name() + " is passed over, upgrade this node: " + e.getMessage());
+        } catch (RuntimeException e) {
+            skipped.put(
+                    "service " + service.name() + " is not offered on this node",
+                    ServiceTasks.unreadable(Troubles.describe(e)));
             return Optional.empty();
         }
     }

@@ -70,14 +70,17 @@ public final class TaskSettings {
     /**
      * Reads what a task runs.
      *
-     * @throws IllegalArgumentException if a later version wrote it
+     * @throws IllegalArgumentException if any part of it cannot be read; the message repeats none of it
      */
     public static TaskSpec read(String run) {
         try {
-            return TaskSpec.of(
+            TaskSpec spec = TaskSpec.of(
                     JSON.readValue(TaskText.of(run).forNodes(), new TypeReference<Map<String, List<String>>>() {}));
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException("what the task runs is written as later versions do", e);
+            // These parse their values on each call. Fail here rather than in a listing or in a running task.
+            var _ = List.of(spec.secrets(), spec.cpus(), spec.memory(), spec.round(), spec.stopGrace(), spec.restart());
+            return spec;
+        } catch (JacksonException | RuntimeException e) {
+            throw new IllegalArgumentException("the task specification is not in a format that this version reads", e);
         }
     }
 }

@@ -7,6 +7,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
+import io.dunlin.swarm.overlay.Troubles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -33,18 +34,27 @@ final class LostNodes implements AutoCloseable {
     /** A look that all managers answer counts for so many. While one is missing, a node that lives may still be waiting for that one, so more looks are needed. */
     private static final int OF_ALL = 3;
 
+    /** Failed looks in a row, which a change of leader does not reach. */
+    private static final int LASTING = 25;
+
+    private static final String SEARCHING = "cannot tell which nodes are down";
+
     private final SwarmPart part;
     private final Host host;
     private final OverlayNode node;
+    private final Troubles troubles;
     private final Thread thread;
     private volatile Set<String> lost = Set.of();
 
     /** Nodes that gossip misses; on the thread. */
     private final Map<String, Search> searches = new HashMap<>();
 
+    private int failures; // on the thread
+
     private record Search(long at, int misses) {}
 
-    LostNodes(SwarmPart part, Host host, OverlayNode node) {
+    LostNodes(SwarmPart part, Host host, OverlayNode node, Troubles troubles) {
+        this.troubles = troubles;
         this.part = part;
         this.host = host;
         this.node = node;
@@ -76,8 +86,13 @@ final class LostNodes implements AutoCloseable {
             } else {
                 searches.clear();
             }
-        } catch (IOException | RuntimeException e) {
-            // the manager, or the node, is ending: what was found holds until the next look
+            failures = 0;
+            troubles.clear(SEARCHING);
+        } catch (IOException | RuntimeException | VirtualMachineError e) {
+            // What was found holds until the next look.
+            if (++failures >= LASTING && !Thread.currentThread().isInterrupted()) {
+                troubles.raise(SEARCHING, e);
+            }
         }
         return searches.entrySet().stream()
                 .filter(each -> each.getValue().misses() >= MISSES)

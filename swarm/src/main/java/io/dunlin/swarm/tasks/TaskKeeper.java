@@ -18,9 +18,11 @@ import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.PublishedPorts;
 import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.overlay.Troubles;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -46,6 +48,8 @@ public final class TaskKeeper implements AutoCloseable {
     /** In bytes: managers take no more than 1 MiB from a worker at once. */
     private static final int MOST_OUTPUT = 256 << 10;
 
+    private static final String RECONCILING = "cannot reconcile this node's tasks";
+
     private final SwarmPart part;
     private final Host host;
     private final Map<String, TaskRunner> runners;
@@ -53,7 +57,15 @@ public final class TaskKeeper implements AutoCloseable {
     private final Resources room;
     private final TaskNetworks networks;
     private final Consumer<String> lines;
+    private final Troubles troubles;
     private final TaskReports reports;
+
+    /** Runners that have yet to stop the tasks left from an earlier run of the node; on the thread. */
+    private final List<TaskRunner> unswept = new ArrayList<>();
+
+    /** Why a task could not be begun, by its id, so that the managers are told once; on the thread. */
+    private final Map<String, String> refused = new HashMap<>();
+
     private final Map<String, KeptTask> kept = new HashMap<>(); // by id, under this
     private final BlockingQueue<News> last = new ArrayBlockingQueue<>(1);
     private final Consumer<News> listener = this::heard;
@@ -82,10 +94,16 @@ public final class TaskKeeper implements AutoCloseable {
         this.room = room;
         this.networks = networks;
         this.lines = lines;
-        this.reports = new TaskReports(part, host);
+        this.troubles = new Troubles(lines);
+        this.reports = new TaskReports(part, host, troubles);
         this.thread = Thread.ofVirtual().name("dunlin-task-keeper").start(this::run);
         part.answer(this::answer);
         part.listen(listener);
+    }
+
+    /** Returns one line for each current failure of the keeper itself. The failures of single tasks go to the managers. Thread-safe. */
+    public List<String> troubles() {
+        return troubles.all();
     }
 
     /** Answers a manager that asks what a task has printed. */
@@ -117,15 +135,24 @@ public final class TaskKeeper implements AutoCloseable {
         try {
             while (true) {
                 News news = last.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS);
-                Optional<News> now = Optional.ofNullable(news).or(part::news);
-                if (part.isRemoved()) {
-                    endAll(); // others have them
-                } else if (now.isPresent() && now.get().view().tasks().isPresent()) {
-                    settle(now.get().view(), now.get().view().tasks().get());
-                }
+                reconcile(Optional.ofNullable(news));
             }
         } catch (InterruptedException e) {
             // closed
+        }
+    }
+
+    private void reconcile(Optional<News> news) {
+        try {
+            Optional<News> now = news.or(part::news);
+            if (part.isRemoved()) {
+                endAll(); // others have them
+            } else if (now.isPresent() && now.get().view().tasks().isPresent()) {
+                settle(now.get().view(), now.get().view().tasks().get());
+            }
+            troubles.clear(RECONCILING);
+        } catch (RuntimeException | VirtualMachineError e) {
+            troubles.raise(RECONCILING, e);
         }
     }
 
@@ -138,7 +165,9 @@ public final class TaskKeeper implements AutoCloseable {
                 .filter(NodeView.Task::isWanted)
                 .map(NodeView.Task::id)
                 .collect(Collectors.toSet());
-        ready.look().forEach(runner -> sweep(runner, wanted));
+        refused.keySet().retainAll(wanted);
+        unswept.addAll(ready.look());
+        unswept.removeIf(runner -> sweep(runner, wanted));
         synchronized (this) {
             if (isClosed) {
                 return; // while this looked
@@ -176,11 +205,20 @@ public final class TaskKeeper implements AutoCloseable {
         }
     }
 
-    private void sweep(TaskRunner runner, Set<String> wanted) {
+    /** Returns whether it succeeded. Tasks that are being stopped gracefully are left to their own threads. */
+    private boolean sweep(TaskRunner runner, Set<String> wanted) {
+        String activity = "tasks of kind " + runner.kind() + " that are not wanted any more may still run";
+        var spared = new HashSet<>(wanted);
+        synchronized (this) {
+            spared.addAll(kept.keySet());
+        }
         try {
-            runner.sweep(wanted);
+            runner.sweep(spared);
+            troubles.clear(activity);
+            return true;
         } catch (IOException | RuntimeException e) {
-            lines.accept("tasks that are not wanted any more may still run: " + e.getMessage());
+            troubles.raise(activity, e);
+            return false;
         }
     }
 
@@ -197,6 +235,7 @@ public final class TaskKeeper implements AutoCloseable {
         }
         try {
             TaskSpec spec = TaskSettings.read(task.run());
+            refuseNul(spec);
             TaskRunner runner = Optional.ofNullable(runners.get(spec.kind()))
                     .orElseThrow(() -> new IllegalArgumentException("this node runs no tasks of kind " + spec.kind()));
             String name = service.get().name();
@@ -208,7 +247,21 @@ public final class TaskKeeper implements AutoCloseable {
             kept.put(task.id(), added);
             added.start();
         } catch (RuntimeException e) {
-            reports.tell(task.id(), TaskPhase.FAILED, String.valueOf(e.getMessage()));
+            String reason = Troubles.describe(e);
+            if (!reason.equals(refused.put(task.id(), reason))) {
+                reports.tell(task.id(), TaskPhase.FAILED, reason);
+            }
+        }
+    }
+
+    /** Earlier releases accepted a NUL in a variable. The JDK and container engines refuse it with a message that repeats the value. */
+    private static void refuseNul(TaskSpec spec) {
+        boolean isProcess = spec.kind().equals(TaskSpec.PROGRAM) || spec.kind().equals(TaskSpec.IMAGE);
+        for (String variable : spec.environment()) {
+            if (isProcess && variable.indexOf(0) >= 0) {
+                throw new IllegalArgumentException("environment variable " + variable.split("[=\0]", 2)[0]
+                        + " contains a NUL character: replace it with \"service update --env-add\"");
+            }
         }
     }
 

@@ -6,12 +6,14 @@ import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.tasks.Observed;
 import io.dunlin.cluster.tasks.ServiceTasks;
 import io.dunlin.cluster.tasks.TaskPlanner;
 import io.dunlin.cluster.tasks.TaskPlanner.Step;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.swarm.overlay.Troubles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Plans the tasks of all nodes while this node's manager leads: whenever something has changed that counts for them. It runs on a thread of its own. */
 public final class TaskLeader implements AutoCloseable {
@@ -33,10 +36,17 @@ public final class TaskLeader implements AutoCloseable {
     /** The time that nodes have to say what they offer, when the first service of the swarm runs tasks: otherwise the first node to answer would get them all. */
     private static final Duration OFFERS = Duration.ofSeconds(1);
 
+    /** A change of leader fails requests for less than this. */
+    private static final Duration ELECTION = Duration.ofSeconds(5);
+
+    private static final String SCHEDULING = "cannot schedule tasks";
+
     private final SwarmPart part;
     private final Host host;
     private final Consumer<String> lines;
     private final LostNodes lost;
+    private final Troubles ofScheduler;
+    private final Troubles ofServices;
     private final Thread thread;
 
     // on the thread
@@ -44,6 +54,7 @@ public final class TaskLeader implements AutoCloseable {
     private Situation seen = Situation.UNKNOWN;
     private long again = Long.MAX_VALUE;
     private long since;
+    private long lastSuccess;
     private Map<String, String> waiting = new HashMap<>();
 
     /** What a plan was made for. */
@@ -56,9 +67,18 @@ public final class TaskLeader implements AutoCloseable {
         this.part = part;
         this.host = host;
         this.lines = lines;
-        this.lost = new LostNodes(part, host, node);
+        this.ofScheduler = new Troubles(lines);
+        this.ofServices = new Troubles(lines);
+        this.lost = new LostNodes(part, host, node, ofScheduler);
+        this.lastSuccess = host.nanoClock().getAsLong();
         this.watch = new TaskWatch(host.nanoClock());
         this.thread = Thread.ofVirtual().name("dunlin-task-leader").start(this::run);
+    }
+
+    /** Returns one line for each current failure of the scheduler. Empty on a node that does not lead. Thread-safe. */
+    public List<String> troubles() {
+        return Stream.concat(ofScheduler.all().stream(), ofServices.all().stream())
+                .toList();
     }
 
     private void run() {
@@ -82,13 +102,25 @@ public final class TaskLeader implements AutoCloseable {
                 seen = Situation.UNKNOWN;
                 watch = new TaskWatch(host.nanoClock());
                 since = host.nanoClock().getAsLong();
+                ofServices.replace(Map.of());
+                succeeded();
                 return isLeading;
             }
             lead(manager.get());
-        } catch (IOException | RuntimeException e) {
-            seen = Situation.UNKNOWN; // the leader has changed, or the node is ending
+            succeeded();
+        } catch (IOException | RuntimeException | VirtualMachineError e) {
+            seen = Situation.UNKNOWN;
+            boolean isLasting = host.nanoClock().getAsLong() - lastSuccess > ELECTION.toNanos();
+            if (!Thread.currentThread().isInterrupted() && (isLasting || !(e instanceof IOException))) {
+                ofScheduler.raise(SCHEDULING, e);
+            }
         }
         return true;
+    }
+
+    private void succeeded() {
+        lastSuccess = host.nanoClock().getAsLong();
+        ofScheduler.clear(SCHEDULING);
     }
 
     private void lead(Agreement manager) throws IOException {
@@ -111,13 +143,32 @@ public final class TaskLeader implements AutoCloseable {
                 ? Long.MAX_VALUE
                 : host.nanoClock().getAsLong() + step.again().toNanos();
         seen = now;
-        tell(manager, step.waiting());
-        if (!step.isNothing()) {
+        tell(manager, step);
+        var errors = new HashMap<>(step.errors());
+        boolean hasTasks =
+                !step.command().begun().isEmpty() || !step.command().ended().isEmpty();
+        if (hasTasks) {
             seen = Situation.UNKNOWN; // the next step follows at once
-            var _ = manager.change(step.command());
-            for (Map.Entry<String, String> failing : step.failing().entrySet()) {
+            commit(manager, step.command());
+        }
+        for (Map.Entry<String, String> failing : step.failing().entrySet()) {
+            try {
                 takeBack(manager, failing.getKey(), failing.getValue());
+            } catch (RuntimeException e) {
+                errors.put(failing.getKey(), "it cannot be rolled back: " + Troubles.describe(e));
             }
+        }
+        var named = new HashMap<String, String>();
+        for (Map.Entry<String, String> error : errors.entrySet()) {
+            named.put("service " + name(manager, error.getKey()) + " is not scheduled", error.getValue());
+        }
+        ofServices.replace(named);
+    }
+
+    /** A stale plan is no failure: another one was committed meanwhile, and the next step starts from that. */
+    private static void commit(Agreement manager, Command command) throws IOException {
+        if (manager.change(command) instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.STALE) {
+            throw new IllegalStateException(refused.text());
         }
     }
 
@@ -139,20 +190,24 @@ public final class TaskLeader implements AutoCloseable {
         var after = ServiceTasks.takenBack(before, failing, host.clock().millis());
         if (!after.equals(before)) {
             lines.accept("service " + service.get().name() + " goes back to what it ran before: new tasks fail");
-            var _ = manager.change(new Command.UpdateService(id, service.get().ports(), after));
+            commit(manager, new Command.UpdateService(id, service.get().ports(), after));
         }
     }
 
-    private void tell(Agreement manager, Map<String, String> now) throws IOException {
-        for (Map.Entry<String, String> each : now.entrySet()) {
-            if (!each.getValue().equals(waiting.get(each.getKey()))) {
-                String name = manager.read(state -> state.service(each.getKey()))
-                        .map(ServiceEntry::name)
-                        .orElse(each.getKey());
-                lines.accept("service " + name + ": " + each.getValue());
+    private void tell(Agreement manager, Step step) throws IOException {
+        for (Map.Entry<String, String> each : step.waiting().entrySet()) {
+            if (!each.getValue().equals(waiting.get(each.getKey()))
+                    && !step.errors().containsKey(each.getKey())) {
+                lines.accept("service " + name(manager, each.getKey()) + ": " + each.getValue());
             }
         }
-        waiting = now;
+        waiting = step.waiting();
+    }
+
+    private static String name(Agreement manager, String service) throws IOException {
+        return manager.read(state -> state.service(service))
+                .map(ServiceEntry::name)
+                .orElse(service);
     }
 
     @Override

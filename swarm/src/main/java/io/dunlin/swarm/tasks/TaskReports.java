@@ -7,6 +7,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.TaskMeans;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
+import io.dunlin.swarm.overlay.Troubles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -21,8 +22,14 @@ final class TaskReports implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofMillis(500);
 
+    /** Keeps one command below the 1 MiB that managers accept from a worker, even if every text has its full length. */
+    private static final int MAX_REPORTS = 500;
+
+    private static final String REPORTING = "cannot report the state of this node's tasks";
+
     private final SwarmPart part;
     private final Host host;
+    private final Troubles troubles;
     private final Thread thread;
 
     // under this
@@ -30,7 +37,8 @@ final class TaskReports implements AutoCloseable {
     private @Nullable TaskMeans means;
     private boolean isTelling;
 
-    TaskReports(SwarmPart part, Host host) {
+    TaskReports(SwarmPart part, Host host, Troubles troubles) {
+        this.troubles = troubles;
         this.part = part;
         this.host = host;
         this.thread = Thread.ofVirtual().name("dunlin-task-reports").start(this::run);
@@ -72,15 +80,23 @@ final class TaskReports implements AutoCloseable {
             means = null;
             return new Command.OfferTasks(part.node(), offered);
         }
-        List<TaskReport> all = List.copyOf(open.values());
-        open.clear();
+        List<TaskReport> all = open.values().stream().limit(MAX_REPORTS).toList();
+        all.forEach(report -> open.remove(report.task()));
         return new Command.ReportTasks(part.node(), all);
     }
 
     private boolean isHeard(Command command) {
         try {
-            return part.change(command) instanceof Outcome.Done;
-        } catch (IOException | RuntimeException e) { // also an answer that only later versions understand
+            if (part.change(command) instanceof Outcome.Refused refused) {
+                troubles.raise(REPORTING, refused.text());
+                return false;
+            }
+            troubles.clear(REPORTING);
+            return true;
+        } catch (IOException e) {
+            return false; // no manager or no quorum, which the node reports by itself
+        } catch (RuntimeException | VirtualMachineError e) { // also an answer that only later versions understand
+            troubles.raise(REPORTING, e);
             return false;
         }
     }

@@ -8,8 +8,10 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.ServiceStatus.BackendStatus;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.Troubles;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -53,6 +55,9 @@ record TaskRun(
     /** The time in which all nodes hear that a task gets no new connections. */
     private static final Duration SPREAD = Duration.ofSeconds(1);
 
+    /** The longest drain that a network accepts. */
+    private static final Duration MAX_DRAIN = Duration.ofHours(24);
+
     private static final int NO_SUCH_PROGRAM = 127;
 
     /**
@@ -74,12 +79,17 @@ record TaskRun(
         if (!isOver()) {
             reports.tell(order.id(), TaskPhase.RUNNING, "");
         }
+        String trouble = "";
         while (!isOver()) {
             try {
                 var _ = CompletableFuture.anyOf(task.ended(), unwanted)
                         .get(LOOK_AT_NETWORK.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
-                stayInNetwork();
+                String now = stayInNetwork();
+                if (!now.equals(trouble)) {
+                    reports.tell(order.id(), TaskPhase.RUNNING, now);
+                    trouble = now;
+                }
             } catch (ExecutionException e) {
                 return new Outcome(false, "it cannot be watched: " + e.getCause());
             }
@@ -133,8 +143,8 @@ record TaskRun(
                 .anyMatch(endpoint -> endpoint.spec().name().equalsIgnoreCase(task.endpoint()));
     }
 
-    /** A network that gets other settings is left and joined anew, and knows nothing of its tasks then. */
-    private void stayInNetwork() {
+    /** A network that gets other settings is left and joined anew, and knows nothing of its tasks then. Returns why the task could not return; empty if it did. */
+    private String stayInNetwork() {
         try {
             OverlayNetwork now = network.get();
             if (!isAttached(now)) {
@@ -143,8 +153,9 @@ record TaskRun(
             if (isAttached(now) && backend().isEmpty()) {
                 serve();
             }
+            return "";
         } catch (IOException | RuntimeException e) {
-            // the next look may find the network there
+            return "it cannot return to its network: " + Troubles.describe(e); // the next look tries again
         }
     }
 
@@ -191,7 +202,7 @@ record TaskRun(
             return;
         }
         try {
-            network.get().services().drain(task.endpoint(), grace.plus(SPREAD));
+            network.get().services().drain(task.endpoint(), Collections.min(List.of(grace.plus(SPREAD), MAX_DRAIN)));
         } catch (IOException | IllegalStateException | IllegalArgumentException e) {
             return; // it was behind no service yet
         }

@@ -1,0 +1,113 @@
+package io.dunlin.swarm.manage;
+
+import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.PublishedPort;
+import io.dunlin.cluster.state.Request;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.tasks.ServiceTasks;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The last check before a command is proposed to the Raft log: every manager and worker must be able to read it back and to act on it. Refusing
+ * it during replay instead would change the meaning of logs that earlier releases wrote.
+ */
+final class Proposals {
+    /** Each manager holds a copy of the specification for every task, so the sum over all services has to fit its default heap. In characters. */
+    private static final long MAX_TASK_TEXT = 24 << 20;
+
+    private Proposals() {}
+
+    /** Returns why a command does not survive being written to the log and read again. */
+    static Optional<String> unreadable(Command command) {
+        var request = new Request("", 0, 0, 0, command);
+        try {
+            return Request.read(request.toBytes()).equals(request)
+                    ? Optional.empty()
+                    : Optional.of("the change contains text that is not valid Unicode, and cannot be stored");
+        } catch (MalformedBytes e) {
+            return Optional.of("the change could not be read back from the log: " + e.getMessage());
+        }
+    }
+
+    /** Returns why a command must not be proposed in this state. */
+    static Optional<String> violation(ClusterState state, Command command) {
+        return switch (command) {
+            case Command.CreateService create -> service(state, create.service());
+            case Command.UpdateService update ->
+                state.service(update.service())
+                        .flatMap(before ->
+                                service(state, before.publish(update.ports()).settings(update.settings())));
+            case Command.CreateNetwork create ->
+                TextRules.labels(Map.of(), create.network().labels());
+            case Command.SetNode set ->
+                TextRules.labels(
+                        state.node(set.node())
+                                .<Map<String, String>>map(NodeEntry::labels)
+                                .orElse(Map.of()),
+                        set.labels());
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<String> service(ClusterState state, ServiceEntry service) {
+        String error = StoredService.read(service).error();
+        if (!error.isEmpty()) {
+            return Optional.of("the settings of service " + service.name() + " could not be read back: " + error);
+        }
+        boolean hasSamePorts = state.service(service.id())
+                .filter(before -> before.ports().equals(service.ports()))
+                .isPresent();
+        return taskText(state, service).or(() -> hasSamePorts ? Optional.empty() : ports(state, service));
+    }
+
+    /** A change that does not grow the total is always accepted, so that a swarm above the limit can shrink. */
+    private static Optional<String> taskText(ClusterState state, ServiceEntry service) {
+        int nodes = state.nodes().size();
+        long before =
+                state.service(service.id()).map(each -> taskText(each, nodes)).orElse(0L);
+        long growth = taskText(service, nodes) - before;
+        if (growth <= 0) {
+            return Optional.empty();
+        }
+        long total = growth
+                + state.services().stream()
+                        .mapToLong(each -> taskText(each, nodes))
+                        .sum();
+        return total <= MAX_TASK_TEXT
+                ? Optional.empty()
+                : Optional.of("the specifications of all tasks would have " + total + " characters: the maximum is "
+                        + MAX_TASK_TEXT + ". Pass large settings to tasks in files or secrets");
+    }
+
+    private static long taskText(ServiceEntry service, int nodes) {
+        return service.settings().getOrDefault(ServiceEntry.RUN, "").length() * ServiceTasks.count(service, nodes);
+    }
+
+    /** Finds the ports that the managers would accept and every node would fail to open. */
+    private static Optional<String> ports(ClusterState state, ServiceEntry service) {
+        // A node identifies a port whose number it chooses by the name of the service, the target and the protocol.
+        Set<PublishedPort> unnumbered = state.services().stream()
+                .filter(other ->
+                        !other.id().equals(service.id()) && other.name().equals(service.name()))
+                .flatMap(other -> other.ports().stream())
+                .collect(Collectors.toCollection(HashSet::new));
+        for (PublishedPort port : service.ports()) {
+            if (port.protocol() == PublishedPort.Protocol.UDP && port.published() == state.dataPathPort()) {
+                return Optional.of("published port " + port.published()
+                        + "/udp is the data-path port of the swarm: choose another one");
+            }
+            if (port.isOnHost() && port.published() == 0 && !unnumbered.add(port)) {
+                return Optional.of("target port " + port.target() + " of a service named " + service.name()
+                        + " is published twice in host mode without a number: give one with published=PORT");
+            }
+        }
+        return Optional.empty();
+    }
+}

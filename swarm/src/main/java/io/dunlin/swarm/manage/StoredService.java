@@ -1,0 +1,55 @@
+package io.dunlin.swarm.manage;
+
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.tasks.ServiceTasks;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.PublishedPorts;
+import io.dunlin.swarm.overlay.ServiceSettings;
+import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.overlay.Troubles;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The settings of a service, as far as they can be read. An earlier release may have committed settings that it could not read back, and a later one
+ * may write some that this one does not know. Each unreadable part is replaced by a neutral value, so that the service can be listed and removed.
+ *
+ * @param error why some part cannot be read; empty if all can
+ */
+record StoredService(
+        ServiceSpec spec, List<PublishedPort> published, Optional<TaskSpec> tasks, Replicas replicas, String error) {
+    /** Stands for a command that cannot be read. */
+    private static final TaskSpec UNREADABLE = TaskSpec.of("unknown", "(unreadable)");
+
+    static StoredService read(ServiceEntry service) {
+        var errors = new ArrayList<String>();
+        ServiceSpec spec = read(() -> ServiceSettings.spec(service), () -> ServiceSpec.named(service.name()), errors);
+        List<PublishedPort> published = read(() -> PublishedPorts.of(service), List::of, errors);
+        Optional<TaskSpec> tasks = Optional.ofNullable(service.settings().get(ServiceEntry.RUN))
+                .map(run -> read(() -> TaskSettings.read(run), () -> UNREADABLE, errors));
+        int count = (int) ServiceTasks.count(service, 0);
+        Replicas replicas = tasks.isEmpty()
+                ? Replicas.of(0)
+                : read(() -> TaskSettings.replicas(ServiceTasks.of(service)), () -> Replicas.of(count), errors);
+        return new StoredService(spec, published, tasks, replicas, errors.isEmpty() ? "" : errors.getFirst());
+    }
+
+    /** Reads what a task runs, for a listing. */
+    static TaskSpec task(String run) {
+        return read(() -> TaskSettings.read(run), () -> UNREADABLE, new ArrayList<>());
+    }
+
+    private static <T> T read(Supplier<T> part, Supplier<T> substitute, List<String> errors) {
+        try {
+            return part.get();
+        } catch (RuntimeException e) {
+            errors.add(Troubles.describe(e));
+            return substitute.get();
+        }
+    }
+}

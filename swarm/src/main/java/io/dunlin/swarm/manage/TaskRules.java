@@ -1,0 +1,171 @@
+package io.dunlin.swarm.manage;
+
+import io.dunlin.cluster.tasks.Constraint;
+import io.dunlin.cluster.tasks.ServiceTasks;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.TaskSettings;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Refuses task settings that the scheduler, the kernel or a container engine would fail on later. The rules apply before a proposal and never during
+ * replay, so that logs of earlier releases keep their meaning.
+ */
+public final class TaskRules {
+    private static final int MAX_CPUS = 100_000;
+    private static final int MILLI = 1000;
+
+    /** 256 TiB: the reservations of {@link ServiceTasks#MOST} tasks still add up without overflow. */
+    private static final long MAX_MEMORY = 1L << 48;
+
+    /** Linux refuses a longer argument or variable: MAX_ARG_STRLEN in execve(2), which counts the final NUL. */
+    private static final int MAX_ARGUMENT_BYTES = (128 << 10) - 1;
+
+    /** For all constraints and preferences together, in characters. The scheduler parses them in every round. */
+    private static final int MAX_PLACEMENT = 8 << 10;
+
+    /** The characters of an image reference. Its exact grammar is left to the engine, because Docker and Podman differ. */
+    private static final Pattern IMAGE = Pattern.compile("[A-Za-z0-9\\[][A-Za-z0-9._:/@+\\[\\]-]*");
+
+    private final List<String> violations = new ArrayList<>();
+
+    private TaskRules(ServiceTasks tasks) {
+        TaskSpec spec = TaskSettings.read(tasks.run());
+        command(spec);
+        environment(spec);
+        paths(spec);
+        placement(tasks);
+        cpus("CPU limit", spec.cpus().orElse(0.0));
+        cpus("CPU reservation", (double) tasks.reserved().milliCpus() / MILLI);
+        memory("memory limit", spec.memory().orElse(0L));
+        memory("memory reservation", tasks.reserved().memoryBytes());
+        require(
+                tasks.renewal().pause().compareTo(ServiceTasks.MAX_PAUSE) <= 0,
+                "the update delay of " + tasks.renewal().pause().toHours() + "h is too long: the maximum is "
+                        + ServiceTasks.MAX_PAUSE.toHours() + "h");
+    }
+
+    /**
+     * Checks the tasks of a new service.
+     *
+     * @throws IllegalArgumentException with the first violation
+     */
+    static void check(ServiceTasks tasks) {
+        refuse(new TaskRules(tasks).violations);
+    }
+
+    /**
+     * Checks an update. What an earlier release accepted and the update leaves unchanged is tolerated, so that such a service can still be scaled.
+     *
+     * @throws IllegalArgumentException with the first new violation
+     */
+    public static void check(ServiceTasks before, ServiceTasks after) {
+        List<String> violations = new TaskRules(after).violations;
+        violations.removeAll(new TaskRules(before).violations);
+        refuse(violations);
+    }
+
+    private static void refuse(List<String> violations) {
+        if (!violations.isEmpty()) {
+            throw new IllegalArgumentException(violations.getFirst());
+        }
+    }
+
+    private void require(boolean holds, String violation) {
+        if (!holds) {
+            violations.add(violation);
+        }
+    }
+
+    private void add(Optional<String> violation) {
+        violation.ifPresent(violations::add);
+    }
+
+    private void command(TaskSpec spec) {
+        require(!spec.kind().isBlank(), "the kind of task is empty");
+        add(TextRules.singleLine("the kind of task", spec.kind()));
+        boolean isImage = spec.kind().equals(TaskSpec.IMAGE);
+        String what = isImage ? "the image" : "the program";
+        List<String> command = spec.command();
+        if (command.isEmpty() || command.getFirst().isBlank()) {
+            violations.add(what + " is empty: give the one that the tasks are to run");
+            return;
+        }
+        if (isImage || spec.kind().equals(TaskSpec.PROGRAM)) {
+            add(TextRules.singleLine(what, command.getFirst()));
+        }
+        require(
+                !isImage || IMAGE.matcher(command.getFirst()).matches(),
+                "\"" + command.getFirst() + "\" is not an image reference: expected a name such as nginx:1.27");
+        for (int i = 0; i < command.size(); i++) {
+            argument(spec, i == 0 ? what : "argument " + i, command.get(i));
+        }
+    }
+
+    private void environment(TaskSpec spec) {
+        for (String variable : spec.environment()) {
+            int equals = variable.indexOf('=');
+            if (equals < 1) {
+                violations.add("an environment variable has no name: expected NAME=VALUE");
+                continue;
+            }
+            String name = variable.substring(0, equals);
+            add(TextRules.singleLine("the name of an environment variable", name));
+            argument(spec, "environment variable " + name, variable);
+        }
+    }
+
+    private void argument(TaskSpec spec, String what, String text) {
+        add(TextRules.argument(what, text));
+        boolean isProcess = spec.kind().equals(TaskSpec.PROGRAM) || spec.kind().equals(TaskSpec.IMAGE);
+        require(
+                !isProcess || text.getBytes(StandardCharsets.UTF_8).length <= MAX_ARGUMENT_BYTES,
+                what + " is longer than the " + MAX_ARGUMENT_BYTES + " bytes that Linux passes to a program");
+    }
+
+    private void paths(TaskSpec spec) {
+        spec.directory().ifPresent(directory -> {
+            add(TextRules.singleLine("the working directory", directory));
+            require(
+                    !spec.kind().equals(TaskSpec.IMAGE) || directory.isEmpty() || directory.startsWith("/"),
+                    "the working directory \"" + directory + "\" is relative: a container needs an absolute path");
+        });
+        var targets = new HashSet<String>();
+        for (String mount : spec.mounts()) {
+            add(TextRules.singleLine("a mount", mount));
+            String[] parts = mount.split(":", -1);
+            String target =
+                    (parts.length < 2 ? "" : parts[1]).replaceAll("/+", "/").replaceFirst("/$", "");
+            require(!target.isEmpty(), "mount \"" + mount + "\" would hide the whole image: choose a target below /");
+            require(targets.add(target), "two mounts have the target " + target + ": remove one");
+        }
+    }
+
+    private void placement(ServiceTasks tasks) {
+        long length = 0;
+        for (Constraint constraint : tasks.constraints()) {
+            add(TextRules.singleLine("a constraint", constraint.toString()));
+            length += constraint.toString().length();
+        }
+        for (String key : tasks.spread()) {
+            add(TextRules.singleLine("a placement preference", key));
+            length += key.length();
+        }
+        require(
+                length <= MAX_PLACEMENT,
+                "constraints and placement preferences have " + length + " characters in total: the maximum is "
+                        + MAX_PLACEMENT);
+    }
+
+    private void cpus(String what, double count) {
+        require(count >= 0 && count <= MAX_CPUS, "the " + what + " must be between 0 and " + MAX_CPUS + " processors");
+    }
+
+    private void memory(String what, long bytes) {
+        require(bytes >= 0 && bytes <= MAX_MEMORY, "the " + what + " must be between 0 and 256 TiB");
+    }
+}

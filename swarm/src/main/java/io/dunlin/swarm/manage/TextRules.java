@@ -1,0 +1,63 @@
+package io.dunlin.swarm.manage;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+
+/** The characters that a string in the cluster state may contain. Messages name the character and its position, and never repeat the string. */
+final class TextRules {
+    /** For all labels of one node or network together, in characters. */
+    private static final int MAX_LABELS = 64 << 10;
+
+    private TextRules() {}
+
+    /** Checks a name, a path or a label, in which no control character has a meaning. */
+    static Optional<String> singleLine(String what, String text) {
+        return find(what, text, c -> Character.isISOControl(c) || c == 0x2028 || c == 0x2029);
+    }
+
+    /** Checks an argument or the value of a variable, which may contain anything that execve(2) can pass. */
+    static Optional<String> argument(String what, String text) {
+        return find(what, text, c -> c == 0);
+    }
+
+    private static Optional<String> find(String what, String text, IntPredicate isForbidden) {
+        for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
+            int c = text.codePointAt(i);
+            // UTF-8 cannot encode half of a surrogate pair, so the log would hold another string than was checked.
+            boolean isUnpaired = Character.getType(c) == Character.SURROGATE;
+            if (isUnpaired || isForbidden.test(c)) {
+                String kind = isUnpaired
+                        ? "an unpaired surrogate"
+                        : c == '\n' || c == '\r' ? "a line break" : "a control character";
+                return Optional.of("%s contains %s (U+%04X) at position %d: remove it".formatted(what, kind, c, i + 1));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Checks the labels that are new or changed. One that an earlier release accepted does not block changes to the others. */
+    static Optional<String> labels(Map<String, String> before, Map<String, String> after) {
+        if (size(after) > Math.max(MAX_LABELS, size(before))) {
+            return Optional.of("the labels have " + size(after) + " characters in total: the maximum is " + MAX_LABELS);
+        }
+        return after.entrySet().stream()
+                .filter(label -> !label.getValue().equals(before.get(label.getKey())))
+                .flatMap(label -> label(label.getKey(), label.getValue()).stream())
+                .findFirst();
+    }
+
+    private static Optional<String> label(String key, String value) {
+        if (key.isBlank()) {
+            return Optional.of("a label has no key: expected KEY=VALUE");
+        }
+        return singleLine("the key of a label", key).or(() -> singleLine("the value of label " + key, value));
+    }
+
+    private static long size(Map<String, String> labels) {
+        return labels.entrySet().stream()
+                .mapToLong(label ->
+                        (long) label.getKey().length() + label.getValue().length())
+                .sum();
+    }
+}

@@ -1,0 +1,87 @@
+package io.dunlin.swarm.overlay;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The current failures of a background loop. A failure is logged when it first occurs, however often the loop retries, and is listed until the same
+ * activity succeeds. Thread-safe.
+ */
+public final class Troubles {
+    /** Bounds both the failures that are listed and the lines that are remembered as logged. */
+    private static final int MAX_ENTRIES = 1000;
+
+    private final Consumer<String> log;
+    private final Map<String, String> byActivity = new LinkedHashMap<>(); // under this
+    private final SequencedSet<String> logged = new LinkedHashSet<>(); // under this
+
+    public Troubles(Consumer<String> log) {
+        this.log = log;
+    }
+
+    /** Describes a failure by its message if it is an expected kind, and otherwise by its type and origin too, which a bug report needs. */
+    public static String describe(Throwable failure) {
+        boolean isExpected = failure instanceof IOException
+                || failure instanceof IllegalArgumentException
+                || failure instanceof IllegalStateException;
+        if (isExpected && failure.getMessage() != null) {
+            return failure.getMessage();
+        }
+        StackTraceElement[] trace = failure.getStackTrace();
+        return failure + (trace.length == 0 ? "" : " at " + trace[0]);
+    }
+
+    /**
+     * Records that an activity fails.
+     *
+     * @param activity begins the line, as in "cannot schedule tasks", and is the key for {@link #clear}
+     */
+    public void raise(String activity, Throwable failure) {
+        raise(activity, describe(failure));
+    }
+
+    /** Records that an activity fails for a reason that is not an exception. */
+    public void raise(String activity, String reason) {
+        String line = activity + ": " + reason;
+        if (remember(activity, line)) {
+            log.accept(line);
+        }
+    }
+
+    private synchronized boolean remember(String activity, String line) {
+        if (byActivity.size() == MAX_ENTRIES && !byActivity.containsKey(activity)) {
+            return false; // the list is anything but empty, and this one gets its turn when another is fixed
+        }
+        boolean isNew = !line.equals(byActivity.put(activity, line)) && logged.add(line);
+        if (logged.size() > MAX_ENTRIES) {
+            logged.removeFirst();
+        }
+        return isNew;
+    }
+
+    /** Records that an activity has succeeded, or is no longer attempted. */
+    public synchronized void clear(String activity) {
+        byActivity.remove(activity);
+    }
+
+    /** Replaces all failures by these reasons, keyed by activity. */
+    public void replace(Map<String, String> reasons) {
+        retain(reasons.keySet());
+        reasons.forEach(this::raise);
+    }
+
+    private synchronized void retain(Set<String> activities) {
+        byActivity.keySet().retainAll(activities);
+    }
+
+    /** Returns one line for each activity that is failing now. */
+    public synchronized List<String> all() {
+        return List.copyOf(byActivity.values());
+    }
+}

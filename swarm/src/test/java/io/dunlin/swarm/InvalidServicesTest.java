@@ -1,0 +1,304 @@
+package io.dunlin.swarm;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryManagers;
+import io.dunlin.cluster.manager.MemoryPart;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Resources;
+import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.platform.MemoryPlatform;
+import io.dunlin.swarm.manage.ManagedSwarm;
+import io.dunlin.swarm.overlay.ServiceKeeper;
+import io.dunlin.swarm.overlay.ServiceSettings;
+import io.dunlin.swarm.overlay.SwarmGossip;
+import io.dunlin.swarm.overlay.SwarmManagers;
+import io.dunlin.swarm.overlay.SwarmServices;
+import io.dunlin.swarm.overlay.SwarmSettings;
+import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.tasks.JoinedNetworks;
+import io.dunlin.swarm.tasks.TaskKeeper;
+import io.dunlin.swarm.tasks.TaskLeader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Settings that must not enter the log, and settings that an earlier release has already put there. */
+class InvalidServicesTest {
+    private static final String ADDRESS = "198.18.0.1";
+    private static final TaskSpec PROGRAM = TaskSpec.program("/bin/api").stop(null, Duration.ZERO);
+
+    private final List<String> log = new CopyOnWriteArrayList<>();
+    private final Host host = ThisHost.get();
+    private volatile boolean isRunnerBroken;
+    private MemoryPart part;
+    private SwarmGossip gossip;
+    private OverlayNode node;
+    private ServiceKeeper offers;
+    private SwarmServices services;
+    private TaskKeeper keeper;
+    private TaskLeader leader;
+    private Swarm swarm;
+
+    /** Tasks that are nothing but an endpoint. */
+    private final class Endpoints implements TaskRunner {
+        @Override
+        public String kind() {
+            return TaskSpec.PROGRAM;
+        }
+
+        @Override
+        public Optional<String> waitsFor() {
+            if (isRunnerBroken) {
+                throw new UnsupportedOperationException("a bug in the runner");
+            }
+            return Optional.empty();
+        }
+
+        @Override
+        public RunningTask start(TaskOrder task) throws IOException {
+            var endpoint = task.network().attach(EndpointSpec.named(task.name()).inMemory());
+            var ended = new CompletableFuture<Integer>();
+            return new RunningTask() {
+                @Override
+                public String endpoint() {
+                    return task.name();
+                }
+
+                @Override
+                public CompletableFuture<Integer> ended() {
+                    return ended;
+                }
+
+                @Override
+                public void end(Duration grace) throws IOException {
+                    endpoint.close();
+                }
+            };
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        part = new MemoryManagers(host, IpamConfig.defaults(), 4000)
+                .join("m", new InetSocketAddress(InetAddress.ofLiteral(ADDRESS), 2377), Role.MANAGER);
+        gossip = SwarmGossip.of(part);
+        node = OverlayNode.start(
+                SwarmSettings.complete(NodeConfig.named("m").dataPath(ADDRESS), part, gossip.config(ADDRESS, ADDRESS)),
+                NodeOptions.DEFAULT,
+                new SwarmManagers(part, host),
+                new MemoryPlatform((_, _) -> true));
+        swarm = new ManagedSwarm(part, host, node);
+        swarm.createNetwork(SwarmNetworkSpec.named("backend"));
+        offers = new ServiceKeeper(node, log::add);
+        services = new SwarmServices(part, offers::offer, log::add);
+        var networks = new JoinedNetworks(node, () -> offers.offer(services.now()));
+        keeper = new TaskKeeper(part, host, List.of(new Endpoints()), Resources.NONE, networks, log::add);
+        leader = new TaskLeader(part, host, node, log::add);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        leader.close();
+        keeper.close();
+        services.close();
+        offers.close();
+        node.close();
+        gossip.close();
+        part.end();
+    }
+
+    private SwarmService create(String name, TaskSpec spec, Replicas replicas) throws IOException {
+        return swarm.createService("backend", ServiceSpec.named(name), List.of(), spec, replicas);
+    }
+
+    /** Commits a service without validation, as release 0.2.0 did. */
+    private void commit(String name, TaskSpec spec, int replicas, Map<String, String> overrides) throws IOException {
+        ServiceEntry entry = ServiceSettings.entry(name, part.network("backend").id(), ServiceSpec.named(name));
+        var settings =
+                new TreeMap<>(TaskSettings.of(spec, Replicas.of(replicas)).in(entry.settings(), 0));
+        settings.putAll(overrides);
+        var _ = part.change(new Command.RaiseLevel(4));
+        assertThat(part.change(new Command.CreateService(entry.settings(settings))))
+                .isEqualTo(Outcome.DONE);
+    }
+
+    private void awaitTasks(String service, Predicate<List<SwarmTask>> condition) {
+        await(() -> {
+            try {
+                return condition.test(swarm.tasks(null, service));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private void awaitRunning(String service, int count) {
+        awaitTasks(
+                service,
+                tasks -> tasks.size() == count
+                        && tasks.stream().allMatch(task -> task.state() == SwarmTask.State.RUNNING));
+    }
+
+    private void assertRefused(String reason, ThrowingCallable change) throws IOException {
+        int services = swarm.services().size();
+        int networks = swarm.networks().size();
+        assertThatThrownBy(change)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("hunter2");
+        assertThat(swarm.services()).hasSize(services);
+        assertThat(swarm.networks()).hasSize(networks);
+    }
+
+    @Test
+    void invalidTasksNeverEnterTheLog() throws IOException {
+        Replicas one = Replicas.of(1);
+        assertRefused("a line break", () -> create("a", PROGRAM, one.spread("node.labels.zone\nrack")));
+        assertRefused("a line break", () -> create("a", PROGRAM, one.spread("node.labels.zone\nnode.id")));
+        assertRefused("U+001B", () -> create("a", PROGRAM, one.constraint("node.labels.a==\033")));
+        assertRefused("variable KEY", () -> create("a", PROGRAM.environment("KEY", "hunter2\0"), one));
+        assertRefused("surrogate", () -> create("a", PROGRAM.environment("KEY", "hunter2\ud800"), one));
+        assertRefused("variable \"KEY\"", () -> PROGRAM.environment("KEY=hunter2", ""));
+        assertRefused("131071 bytes", () -> create("a", PROGRAM.environment("KEY", "x".repeat(1 << 17)), one));
+        assertRefused("program is empty", () -> create("a", PROGRAM.command(List.of()), one));
+        assertRefused("working directory", () -> create("a", PROGRAM.directory("/a\0"), one));
+        assertRefused("CPU limit", () -> create("a", PROGRAM.cpus(Double.POSITIVE_INFINITY), one));
+        assertRefused("memory reservation", () -> create("a", PROGRAM, one.reserve(0, Long.MAX_VALUE)));
+        assertRefused("grace period", () -> PROGRAM.stop(null, Duration.ofSeconds(Long.MAX_VALUE)));
+        var never = new Replicas.Exchange(1, Duration.ofSeconds(Long.MAX_VALUE), false, false);
+        assertRefused("update delay", () -> create("a", PROGRAM, one.exchange(never)));
+        assertRefused("image reference", () -> create("a", TaskSpec.image("nginx latest"), one));
+        assertRefused("absolute path", () -> create("a", TaskSpec.image("a").directory("srv"), one));
+        assertRefused(
+                "two mounts",
+                () -> create("a", TaskSpec.image("a").mount("/a:/b").mount("/c:/b/"), one));
+        var notANumber = new TreeMap<>(PROGRAM.toMap());
+        notANumber.put("memory", List.of("hunter2"));
+        assertRefused("not in a format", () -> create("a", TaskSpec.of(notANumber), one));
+    }
+
+    @Test
+    void theSpecificationsOfAllTasksHaveATotalLimit() throws IOException {
+        TaskSpec large = TaskSpec.of("elsewhere", "x".repeat(100_000));
+        create("a", large, Replicas.of(150));
+
+        assertRefused("all tasks", () -> create("b", large, Replicas.of(150)));
+        swarm.updateTasks(null, "a", large, Replicas.of(10));
+        create("b", large, Replicas.of(150));
+    }
+
+    @Test
+    void portsThatNoNodeCouldOpenAreRefused() throws IOException {
+        ServiceSpec web = ServiceSpec.named("web");
+        assertRefused("data-path port", () -> swarm.createService(null, web, PublishedPort.parse("4000:53/udp")));
+        PublishedPort any = PublishedPort.parse("target=80,mode=host").getFirst();
+        assertRefused("published twice", () -> swarm.createService(null, web, List.of(any, any)));
+    }
+
+    @Test
+    void invalidNetworksNeverEnterTheLog() throws IOException {
+        SwarmNetworkSpec network = SwarmNetworkSpec.named("other");
+        for (int mtu : new int[] {-5, 1, 150, 625, 65_536, 99_999_999}) {
+            assertRefused("between 626 and 65535", () -> swarm.createNetwork(network.underlayMtu(mtu)));
+        }
+        assertRefused(
+                "between 1330",
+                () -> swarm.createNetwork(network.subnet("fd00::/64").underlayMtu(1300)));
+        assertRefused(
+                "underlay MTU", () -> swarm.createNetwork(network.encrypted().underlayMtu(626)));
+        assertRefused("no key", () -> swarm.createNetwork(network.label("", "a")));
+        assertRefused("label team", () -> swarm.createNetwork(network.label("team", "a\nb")));
+
+        swarm.createNetwork(network.underlayMtu(626));
+        assertThat(node.network(network.network()).mtu()).isEqualTo(576);
+    }
+
+    @Test
+    void anUnreadableServiceIsListedReportedAndRemovedWhileOthersAreScheduled() throws IOException {
+        commit("spread", PROGRAM, 2, Map.of("tasks.spread", "node.labels.zone\nrack"));
+        commit("garbled", PROGRAM, 1, Map.of("spec", "{", ServiceEntry.RUN, "{\"command\":null}"));
+        create("good", PROGRAM, Replicas.of(2));
+        awaitRunning("good", 2);
+        awaitTasks("garbled", tasks -> tasks.stream().anyMatch(task -> task.state() == SwarmTask.State.FAILED));
+
+        SwarmService bad = swarm.service(null, "spread");
+        assertThat(bad.error()).contains("cannot be read", "rack", "remove the service");
+        assertThat(bad.tasks()).contains(PROGRAM);
+        assertThat(bad.replicas().count()).isEqualTo(2);
+        assertThat(swarm.service(null, "good").error()).isEmpty();
+        assertThat(leader.troubles()).singleElement().asString().startsWith("service spread is not scheduled");
+        await(() -> services.troubles().toString().contains("service garbled is not offered"));
+        assertThat(log).filteredOn(line -> line.contains("rack")).hasSize(1);
+        assertThatThrownBy(() -> swarm.updateTasks(null, "spread", PROGRAM, Replicas.of(1)))
+                .hasMessageContaining("cannot be updated");
+
+        swarm.removeService(null, "spread");
+        swarm.removeService(null, "garbled");
+        assertThat(swarm.services()).hasSize(1);
+        await(() -> leader.troubles().isEmpty() && services.troubles().isEmpty());
+    }
+
+    @Test
+    void anUpdateDelayThatOverflowsStopsNoOtherServiceAndCanStillBeScaled() throws IOException {
+        String delay = Long.toString(Duration.ofHours(9_999_999).toMillis());
+        commit("slow", PROGRAM, 2, Map.of("renewal.pauseMillis", delay));
+        awaitRunning("slow", 2);
+        Replicas replicas = swarm.service(null, "slow").replicas();
+        swarm.updateTasks(null, "slow", PROGRAM.again(), replicas);
+        awaitTasks(
+                "slow",
+                tasks -> tasks.stream()
+                        .anyMatch(task -> task.spec().round() == 1 && task.state() == SwarmTask.State.RUNNING));
+
+        create("good", PROGRAM, Replicas.of(1));
+        awaitRunning("good", 1);
+        assertThat(leader.troubles()).isEmpty();
+    }
+
+    @Test
+    void aStoredVariableWithANulFailsItsTaskWithoutShowingTheValue() throws IOException {
+        commit("old", PROGRAM.environment("KEY", "hunter2\0"), 1, Map.of());
+
+        awaitTasks("old", tasks -> tasks.stream().anyMatch(task -> task.state() == SwarmTask.State.FAILED));
+        assertThat(swarm.tasks(null, "old").getFirst().why()).contains("KEY").doesNotContain("hunter2");
+    }
+
+    @Test
+    void theTaskKeeperSurvivesAndReportsAnException() throws IOException {
+        isRunnerBroken = true;
+        create("first", PROGRAM, Replicas.of(1));
+        await(() -> keeper.troubles().toString().contains("a bug in the runner"));
+
+        isRunnerBroken = false;
+        create("second", PROGRAM, Replicas.of(0)); // news spares the wait for the next periodic look
+        awaitRunning("first", 1);
+        await(() -> keeper.troubles().isEmpty());
+        assertThat(log).filteredOn(line -> line.contains("a bug in the runner")).hasSize(1);
+    }
+}
