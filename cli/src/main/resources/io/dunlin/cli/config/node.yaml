@@ -35,7 +35,7 @@ names:                       # what workloads ask their network's gateway addres
   namespaceFiles: true       # a /etc/netns/NAME/resolv.conf for each namespace /run/netns/NAME that has none
 gateway:                     # what endpoints with a gateway reach beyond the overlay
   allow: [0.0.0.0/0, "::/0"] # the default: everything
-  deny: [169.254.0.0/16, "fe80::/10"]   # the default: but link-local addresses
+  deny: [192.0.2.0/24]       # adds to link-local and cloud metadata addresses; default: nothing more
 control: /run/dunlin/host1.sock    # default: ${XDG_RUNTIME_DIR:-/run}/dunlin/NAME.sock
 metrics: 127.0.0.1:9464      # where Prometheus and the like read /metrics; default: nowhere
 ui: 127.0.0.1:8642           # where browsers see a page about the node; default: nowhere
