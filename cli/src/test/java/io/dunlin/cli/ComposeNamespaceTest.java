@@ -28,7 +28,7 @@ class ComposeNamespaceTest {
 
     @Test
     void oneFileSpansThreeHosts(@TempDir Path directory) throws IOException {
-        Optional<String> obstacle = DockerHost.obstacle("docker-compose");
+        Optional<String> obstacle = DockerHost.obstacle("docker-compose", "dnsmasq");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         String page = Files.readString(PAGE);
         Path file = Files.writeString(
@@ -39,6 +39,7 @@ class ComposeNamespaceTest {
                 for (int i = 1; i <= 3; i++) {
                     hosts.add(new DockerHost(lab, directory, i));
                 }
+                hosts.getLast().useStubResolver();
                 for (DockerHost host : hosts) {
                     host.startNode();
                     host.startDaemon();

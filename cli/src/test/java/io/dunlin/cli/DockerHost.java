@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class DockerHost implements AutoCloseable {
+    static final String EXTERNAL_NAME = "outside.example";
+    static final String EXTERNAL_ADDRESS = "192.0.2.80";
+
     /** A daemon that starts, or a container, on a machine where several do. */
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -112,6 +115,44 @@ final class DockerHost implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Gives the host a resolv.conf of its own. Call it before the node and the daemon start. */
+    void useNameServer(String server) throws IOException {
+        Path file = Files.writeString(disk.resolve("resolv.conf"), "nameserver " + server + "\n");
+        run("mount", "--bind", file.toString(), "/etc/resolv.conf").orFail();
+    }
+
+    /**
+     * Sets the host up as systemd-resolved does, with dnsmasq in the place of the stub resolver. It knows one name, {@link #EXTERNAL_NAME}, and also serves other hosts at {@link #address}.
+     */
+    void useStubResolver() throws IOException {
+        useNameServer("127.0.0.53");
+        run(
+                        "sh",
+                        "-c",
+                        "mkdir -p /run/systemd/resolve && echo nameserver " + address()
+                                + " >/run/systemd/resolve/resolv.conf")
+                .orFail();
+        var _ = start(
+                "dnsmasq",
+                List.of(
+                        "dnsmasq",
+                        "--no-daemon",
+                        "--conf-file=/dev/null",
+                        "--no-resolv",
+                        "--no-hosts",
+                        "--log-queries",
+                        "--bind-interfaces",
+                        "--listen-address=127.0.0.53," + address(),
+                        "--host-record=" + EXTERNAL_NAME + "," + EXTERNAL_ADDRESS,
+                        "--local=/#/"));
+        Await.await(() -> said("dnsmasq"), () -> said("dnsmasq").contains("started"));
+    }
+
+    /** Returns the log of the stub resolver, which has a line for each query. */
+    String stubResolverLog() {
+        return said("dnsmasq");
     }
 
     /** Starts the node, which joins the first host's. Returns when it is ready. */
@@ -262,6 +303,10 @@ final class DockerHost implements AutoCloseable {
         return run("docker", "exec", container, "timeout", "5", "sh", "-c", command)
                 .output()
                 .strip();
+    }
+
+    String nodeLog() {
+        return said("node");
     }
 
     private String said(String program) {

@@ -1,5 +1,7 @@
 package io.dunlin.cli;
 
+import static io.dunlin.cli.DockerHost.EXTERNAL_ADDRESS;
+import static io.dunlin.cli.DockerHost.EXTERNAL_NAME;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,13 +12,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Containers of two {@linkplain DockerHost hosts} in one overlay network. Each test has containers of its own. */
+/**
+ * Containers of two {@linkplain DockerHost hosts} in one overlay network. Each test has containers of its own.
+ * The first host has an ordinary resolv.conf, and the second one that of systemd-resolved.
+ */
 class DockerNamespaceTest {
     @TempDir
     private static Path directory;
@@ -26,11 +33,13 @@ class DockerNamespaceTest {
 
     @BeforeAll
     static void start() throws IOException {
-        Optional<String> obstacle = DockerHost.obstacle("curl");
+        Optional<String> obstacle = DockerHost.obstacle("curl", "dnsmasq", "dig");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         lab = new NamespaceLab(1500);
         HOSTS.add(new DockerHost(lab, directory, 1));
         HOSTS.add(new DockerHost(lab, directory, 2));
+        two().useStubResolver();
+        one().useNameServer(two().address());
         for (DockerHost host : HOSTS) {
             host.startNode();
             host.startDaemon();
@@ -81,6 +90,80 @@ class DockerNamespaceTest {
         awaitAnswer(two(), "caller", "http://www/", "web");
         awaitAnswer(two(), "caller", "http://SHOP.backend/", "web");
         awaitAnswer(one(), "web", "http://caller/", "caller");
+    }
+
+    @Test
+    void resolveNamesOnOtherHostsFromTheirFirstInstruction() {
+        one().serve("backend", "early1");
+        two().serve("backend", "early2");
+        awaitAnswer(one(), "early1", "http://early2/", "early2");
+        awaitAnswer(two(), "early2", "http://early1/", "early1");
+        String stubLog = two().stubResolverLog();
+
+        assertThat(two().docker("run", "--rm", "--network", "backend", "busybox", "wget", "-qO-", "http://early1/"))
+                .isEqualTo("early1");
+        assertThat(one().docker("run", "--rm", "--network", "backend", "busybox", "wget", "-qO-", "http://early2/"))
+                .isEqualTo("early2");
+        assertThat(two().stubResolverLog().substring(stubLog.length())).doesNotContain("early1");
+    }
+
+    @Test
+    void resolveDockersOwnNamesAndExternalOnesOverUdpAndTcp() {
+        one().serve("backend", "far");
+        two().serve("backend", "near");
+        two().serve("backend", "custom", "--dns", two().address());
+        awaitAnswer(two(), "near", "http://far/", "far");
+        String shortId = two().docker("inspect", "--format", "{{.Id}}", "near").substring(0, 12);
+
+        for (String transport : List.of("+notcp", "+tcp")) {
+            for (String container : List.of("near", "custom")) {
+                assertThat(dig(two(), container, transport, "far")).isEqualTo(address(one(), "far"));
+                assertThat(dig(two(), container, transport, shortId)).isEqualTo(address(two(), "near"));
+                assertThat(dig(two(), container, transport, EXTERNAL_NAME)).isEqualTo(EXTERNAL_ADDRESS);
+            }
+            assertThat(dig(one(), "far", transport, EXTERNAL_NAME)).isEqualTo(EXTERNAL_ADDRESS);
+        }
+    }
+
+    private static String address(DockerHost host, String container) {
+        return host.docker("inspect", "--format", "{{.NetworkSettings.Networks.backend.IPAddress}}", container);
+    }
+
+    /** Sends one query to Docker's resolver, from the container's network namespace. */
+    private static String dig(DockerHost host, String container, String transport, String name) {
+        String pid = host.docker("inspect", "--format", "{{.State.Pid}}", container);
+        return host.run("nsenter", "-t", pid, "-n", "dig", "+short", "+tries=1", transport, "@127.0.0.11", name + ".")
+                .output()
+                .strip();
+    }
+
+    @Test
+    void resolveAnAliasToTheContainerOnTheirOwnHostFirst() {
+        one().serve("backend", "cache1", "--network-alias", "cache");
+        two().serve("backend", "cache2", "--network-alias", "cache");
+        awaitAnswer(two(), "cache2", "http://cache1/", "cache1");
+
+        String local = address(two(), "cache2");
+        await(() -> dig(two(), "cache2", "+notcp", "cache").equals(local));
+    }
+
+    @Test
+    void keepDockersNamesWithoutTheNodeAndGetARemedyIfTheProxyCannotReturn() throws IOException {
+        two().serve("backend", "blocker");
+        two().killNode();
+        String withoutNode = dig(two(), "blocker", "+notcp", "blocker");
+        two().docker("exec", "blocker", "httpd", "-p", "61053");
+        two().startNode();
+
+        assertThat(withoutNode).isEqualTo(address(two(), "blocker"));
+        await(
+                two()::lastWords,
+                () -> two().nodeLog().contains("container blocker cannot resolve names on other hosts"));
+        Matcher remedy = Pattern.compile("\"--dns ([0-9.]+)\"").matcher(two().nodeLog());
+        assertThat(remedy.find()).isTrue();
+        assertThat(two().exec("blocker", "nslookup -type=a blocker. " + remedy.group(1)))
+                .contains(withoutNode);
+        two().docker("rm", "--force", "blocker");
     }
 
     @Test

@@ -15,10 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 class DockerSwarmNamespaceTest {
     @Test
     void containersUseTheSwarmsNetworksAndOutliveTheNode(@TempDir Path directory) throws IOException {
-        Optional<String> obstacle = DockerHost.obstacle();
+        Optional<String> obstacle = DockerHost.obstacle("dnsmasq");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         try (var lab = new NamespaceLab(1500);
                 var host = new DockerHost(lab, directory, 1)) {
+            host.useStubResolver();
             host.startNodeOfSwarm("waits: no node runs here yet");
             host.overlay("swarm", "init", "--advertise-addr", host.address());
             host.overlay("network", "create", "--attachable", "backend");
@@ -31,6 +32,7 @@ class DockerSwarmNamespaceTest {
             assertThat(host.overlay("endpoint", "ls"))
                     .containsPattern("backend +web +10\\.0\\.1\\.\\d+ .* docker +attached");
             refusesPortsOfAMesh(host);
+            tasksResolveNamesThatDockerDoesNotKnow(host);
 
             host.killNode();
             host.startNodeOfSwarm("is ready");
@@ -38,6 +40,36 @@ class DockerSwarmNamespaceTest {
             host.docker("rm", "--force", "web", "caller");
             host.docker("network", "rm", "backend");
         }
+    }
+
+    /** Only the node knows names of the form {@code tasks.SERVICE}. */
+    private static void tasksResolveNamesThatDockerDoesNotKnow(DockerHost host) {
+        String script =
+                "wget -qO- http://tasks.shop/; nslookup -type=a " + DockerHost.EXTERNAL_NAME + ".; exec sleep 1000";
+        host.overlay(
+                "service",
+                "create",
+                "--name",
+                "asker",
+                "--network",
+                "backend",
+                "--stop-grace-period",
+                "1s",
+                "busybox",
+                "--",
+                "sh",
+                "-c",
+                script);
+        await(host::lastWords, () -> host.overlay("service", "logs", "asker").contains(DockerHost.EXTERNAL_ADDRESS));
+        assertThat(host.overlay("service", "logs", "asker")).contains("@h1 | web\n");
+        String task = host.docker("ps", "--quiet", "--filter", "label=dunlin.task");
+        assertThat(host.docker("inspect", "--format", "{{.HostConfig.Dns}}", task))
+                .isEqualTo("[10.0.1.1]");
+        host.overlay("service", "rm", "asker");
+        await(
+                host::lastWords,
+                () -> host.docker("ps", "--all", "--quiet", "--filter", "label=dunlin.task")
+                        .isEmpty());
     }
 
     private static void refusesPortsOfAMesh(DockerHost host) {

@@ -76,6 +76,7 @@ final class Attachments {
 
     /** Has ports of this host lead to a container. */
     void publish(String endpoint, List<PortMapping> ports) throws IOException {
+        find(endpoint).ifPresent(containers::prepare);
         if (!ports.isEmpty()) {
             containers.publish(require(endpoint), ports);
         }

@@ -1,5 +1,6 @@
 package io.dunlin.docker;
 
+import io.dunlin.docker.dns.ContainerDns;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.Endpoint;
@@ -9,6 +10,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,7 @@ final class Containers {
     private final Engine engine;
     private final Consumer<String> lines;
     private final ContainerServices services;
+    private final ContainerDns dns;
 
     /** By the names of their reservations. */
     private final Map<String, Endpoint> attached = new ConcurrentHashMap<>();
@@ -40,9 +43,10 @@ final class Containers {
     /** Containers that lack further names or ports. The same. */
     private final Map<String, Lack> lacking = new ConcurrentHashMap<>();
 
-    private record Lack(String why, Runnable again) {}
+    private record Lack(String message, Runnable again) {}
 
-    Containers(DockerState state, DockerNetworks networks, Engine engine, Consumer<String> lines) {
+    Containers(DockerState state, DockerNetworks networks, Engine engine, ContainerDns dns, Consumer<String> lines) {
+        this.dns = dns;
         this.state = state;
         this.networks = networks;
         this.engine = engine;
@@ -70,8 +74,13 @@ final class Containers {
                 overlay.attach(spec(joined), options(joined, overlay).looseDevice(device)));
         state.put(joined);
         state.save();
+        dns.join(joined.reservation(), member(joined, overlay));
         Thread.ofVirtual().name("docker-settle").start(() -> settle(container, joined));
         return device;
+    }
+
+    private static ContainerDns.Member member(Attachment joined, OverlayNetwork overlay) {
+        return new ContainerDns.Member(joined.name(), joined.sandbox(), joined.network(), overlay, joined.services());
     }
 
     /** Names a container as Docker does, if the name is legal and free. One that was renamed keeps the name that it was started with. */
@@ -127,12 +136,13 @@ final class Containers {
     /** Learns a container's further names, and what its interface is called. */
     private void settle(String container, Attachment joined) {
         try {
-            List<String> aliases =
-                    engine.container(container, START).aliases().getOrDefault(joined.network(), List.of());
+            Engine.Container started = engine.container(container, START);
+            List<String> aliases = started.aliases().getOrDefault(joined.network(), List.of());
             Endpoint endpoint = attached.get(joined.reservation());
             if (endpoint == null) {
                 return; // it has ended meanwhile
             }
+            dns.started(joined.reservation(), started.pid(), aliases);
             String device = endpoint.interfaceName();
             state.change(
                     joined.reservation(),
@@ -147,15 +157,17 @@ final class Containers {
     }
 
     private void lacks(Attachment joined, Exception failure, Runnable again) {
-        var lack = new Lack(String.valueOf(failure.getMessage()), again);
+        var lack = new Lack(
+                "container " + joined.name() + " lacks further names or ports: " + failure.getMessage(), again);
         Lack before = lacking.put(joined.reservation(), lack);
-        if (before == null || !before.why().equals(lack.why())) {
-            lines.accept("container " + joined.name() + " lacks further names or ports: " + lack.why());
+        if (before == null || !before.message().equals(lack.message())) {
+            lines.accept(lack.message());
         }
     }
 
     /** Tries again to give containers what they lack. The network's owner may not have answered, or Docker's daemon. */
     void complete() {
+        dns.retry();
         lacking.forEach((reservation, lack) -> {
             if (attached.containsKey(reservation)) {
                 lack.again().run();
@@ -163,6 +175,22 @@ final class Containers {
                 lacking.remove(reservation);
             }
         });
+    }
+
+    /** Lists what is wrong with the containers that are attached now. */
+    List<String> troubles() {
+        var troubles = new ArrayList<>(dns.troubles());
+        lacking.forEach((reservation, lack) -> {
+            if (attached.containsKey(reservation)) {
+                troubles.add(lack.message());
+            }
+        });
+        return List.copyOf(troubles);
+    }
+
+    /** Docker waits for the driver during this call, so whatever is done now precedes the container's program. */
+    void prepare(Attachment joined) {
+        dns.prepare(joined.sandbox());
     }
 
     /** Has a container stand behind its services, as they are now. */
@@ -192,6 +220,7 @@ final class Containers {
     /** Takes a container out of its network. Does nothing if it is in none. */
     void detach(Attachment attachment) throws IOException {
         Endpoint before = attached.remove(attachment.reservation());
+        dns.leave(attachment.reservation());
         if (before != null) {
             try {
                 services.end(attachment.reservation());
@@ -219,6 +248,7 @@ final class Containers {
     void attachAgain(Attachment joined, EndpointSpec place) throws IOException {
         OverlayNetwork overlay = networks.overlay(joined.network());
         attached.put(joined.reservation(), overlay.attach(place, options(joined, overlay)));
+        dns.join(joined.reservation(), member(joined, overlay));
         if (!state.attachments().contains(joined)) { // Docker has removed it meanwhile
             detach(joined);
             if (state.find(each -> each.reservation().equals(joined.reservation()))
@@ -227,6 +257,8 @@ final class Containers {
             }
             return;
         }
+        long pid = place.place() instanceof EndpointSpec.Place.NamespacePid process ? process.pid() : 0;
+        dns.started(joined.reservation(), pid, joined.services());
         lines.accept("container " + joined.name() + " is attached again: " + joined.addresses());
         if (joined.device().isEmpty()) { // the node ended before it knew more
             Thread.ofVirtual().name("docker-settle").start(() -> settle(joined.name(), joined));

@@ -3,10 +3,13 @@ package io.dunlin.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.docker.dns.ContainerDns;
+import io.dunlin.docker.dns.DockerForwarding;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -24,6 +27,8 @@ public final class DockerPlugin implements AutoCloseable {
     private final PluginServer server;
     private final DockerNetworks networks;
     private final ReturningContainers returning;
+    private final Containers containers;
+    private final ContainerDns dns;
     private final Tidying tidying;
     private final DockerState state;
     private final Consumer<String> lines;
@@ -51,7 +56,9 @@ public final class DockerPlugin implements AutoCloseable {
         this.state = new DockerState(file);
         var engine = new Engine(new EngineClient(run.resolve("docker.sock")));
         this.networks = new DockerNetworks(state, engine, participation, lines);
-        var containers = new Containers(state, networks, engine, lines);
+        var forwarding = new DockerForwarding(engine, Path.of("/etc/resolv.conf"));
+        this.dns = new ContainerDns(System::nanoTime, forwarding::bypassesNode, lines);
+        this.containers = new Containers(state, networks, engine, dns, lines);
         this.returning = new ReturningContainers(state, networks, containers, engine, lines);
         var attachments = new Attachments(state, networks, containers, random);
         this.tidying = new Tidying(state, networks, attachments, returning, engine, lines);
@@ -77,10 +84,19 @@ public final class DockerPlugin implements AutoCloseable {
         return call.startsWith(IPAM) ? ipam.answer(call.substring(IPAM.length()), request) : Optional.empty();
     }
 
+    /**
+     * Lists the current problems of containers, one human-readable line each: for example, a container that cannot resolve names on other hosts, with the remedy. A line disappears when
+     * its problem does. Thread-safe; does not block.
+     */
+    public List<String> troubles() {
+        return containers.troubles();
+    }
+
     @Override
     public void close() {
         tidying.close();
         returning.close();
+        dns.close();
         networks.close();
         state.close();
         try {

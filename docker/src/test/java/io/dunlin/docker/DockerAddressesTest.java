@@ -4,6 +4,7 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.docker.dns.ContainerDns;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
 import io.dunlin.node.NetworkSpec;
@@ -50,7 +51,8 @@ class DockerAddressesTest {
         state = new DockerState(directory.resolve("docker.json"));
         var engine = new Engine(new EngineClient(directory.resolve("docker.sock")));
         networks = new DockerNetworks(state, engine, Participation.of(node), lines::add);
-        var containers = new Containers(state, networks, engine, lines::add);
+        var containers =
+                new Containers(state, networks, engine, new ContainerDns(() -> 0, _ -> true, lines::add), lines::add);
         attachments = new Attachments(state, networks, containers, new Random(1));
         var returning = new ReturningContainers(state, networks, containers, engine, lines::add);
         tidying = new Tidying(state, networks, attachments, returning, engine, lines::add);

@@ -4,6 +4,7 @@ import static io.dunlin.node.background.NodeLog.LOG;
 
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Service;
+import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.addresses.Holders;
 import io.dunlin.node.background.RareEvents;
 import io.dunlin.node.background.SaidOnce;
@@ -197,6 +198,16 @@ public final class NetworkServices {
         synchronized (lock()) {
             return node.services().all(network.vni());
         }
+    }
+
+    /**
+     * Returns an immutable snapshot of the network's DNS names, for a {@link io.dunlin.lb.dns.DnsResponder}. Takes no lock.
+     *
+     * @return empty if the network is closed
+     */
+    public Optional<Zone> zone() {
+        return Optional.ofNullable(
+                node.services().directory().get().zone(network.vni().value()));
     }
 
     /** The one of that name, whatever its case; empty if none is known. */

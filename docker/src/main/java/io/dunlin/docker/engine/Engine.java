@@ -54,6 +54,24 @@ public record Engine(EngineClient client) {
         }
     }
 
+    /** Returns whether a running container was created with {@code --dns}. */
+    public boolean hasOwnDnsServers(String container) throws IOException {
+        return !client.get("/containers/" + container + "/json", SOON)
+                .path("HostConfig")
+                .path("Dns")
+                .isEmpty();
+    }
+
+    /** Returns the first number of the daemon's version. */
+    public int majorVersion() throws IOException {
+        String version = client.get("/version", SOON).path("Version").asText();
+        try {
+            return Integer.parseInt(version.split("\\.", 2)[0]);
+        } catch (NumberFormatException e) {
+            throw new IOException("Docker's daemon reports version \"" + version + "\": expected one like 28.5.2", e);
+        }
+    }
+
     /**
      * A container that has started.
      *

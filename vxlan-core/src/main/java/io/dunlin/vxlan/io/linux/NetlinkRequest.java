@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /**
  * Writes one rtnetlink request, in host byte order and 4-byte steps (netlink(7), rtnetlink(7)).
@@ -96,6 +97,26 @@ final class NetlinkRequest {
         buffer.putShort((short) 0).put((byte) 0).put(lookUp);
         buffer.putInt(0);
         return this;
+    }
+
+    /** {@code struct nfgenmsg}: family (1), version (1), resource id (2, big-endian). */
+    NetlinkRequest netfilter(int family, int resource) {
+        buffer.put((byte) family)
+                .put((byte) 0)
+                .put((byte) (resource >> Byte.SIZE))
+                .put((byte) resource);
+        return this;
+    }
+
+    /** Adds a 32-bit attribute in network byte order, which netfilter uses for all numbers. */
+    NetlinkRequest bigEndian(int type, int value) {
+        return attribute(type, buffer.order() == ByteOrder.BIG_ENDIAN ? value : Integer.reverseBytes(value));
+    }
+
+    NetlinkRequest attribute(int type, byte[] value) {
+        attributeHeader(type, value.length);
+        buffer.put(value);
+        return pad();
     }
 
     NetlinkRequest attribute(int type, byte value) {

@@ -1,0 +1,210 @@
+package io.dunlin.docker.dns;
+
+import io.dunlin.lb.dns.Zone;
+import io.dunlin.node.OverlayNetwork;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Resolves the overlay's names for Docker's containers. A container sends all queries to Docker's embedded resolver at 127.0.0.11,
+ * which in most set-ups forwards them from the host's network namespace, where the node never sees them (ADR 41). So:
+ *
+ * <ol>
+ *   <li>When a container joins its first overlay network, {@link Sandbox} waits for its network namespace.
+ *   <li>{@link DnsProxy} listens in that namespace, and an nftables rule redirects the container's queries to it.
+ *   <li>{@link Lookup} answers the names of the container's overlay networks.
+ *   <li>All other queries are relayed to Docker's resolver ({@link EmbeddedResolver}), which handles them as usual.
+ *   <li>When the container leaves its last overlay network, or the node stops, the rule is deleted.
+ * </ol>
+ *
+ * <p>Thread-safe.
+ */
+public final class ContainerDns {
+    private static final int PERMITS = 1024;
+    private static final int MAX_DISTINCT_ERRORS = 32;
+
+    /**
+     * A container in one overlay network.
+     *
+     * @param sandbox the path of the container's network namespace
+     * @param dockerNetwork the id of Docker's network
+     * @param aliases the container's other names in that network
+     */
+    public record Member(
+            String container, String sandbox, String dockerNetwork, OverlayNetwork overlay, List<String> aliases) {}
+
+    private final DnsProxy.Shared shared;
+    private final Predicate<String> needsProxy;
+    private final Consumer<String> log;
+
+    /** By reservation. Changed under the lock, and read by the proxies without it. */
+    private final Map<String, Member> members = new ConcurrentHashMap<>();
+
+    // by the sandbox's path
+    private final Map<String, Sandbox> sandboxes = new ConcurrentHashMap<>();
+    private final Map<String, String> troubles = new ConcurrentHashMap<>();
+
+    private final Set<String> loggedErrors = ConcurrentHashMap.newKeySet();
+    private boolean isClosed; // guarded by this
+
+    /** @param needsProxy tests whether the container of that name cannot resolve the overlay's names without a proxy; may block */
+    public ContainerDns(LongSupplier nanoClock, Predicate<String> needsProxy, Consumer<String> log) {
+        this.shared = new DnsProxy.Shared(new Semaphore(PERMITS), nanoClock);
+        this.needsProxy = needsProxy;
+        this.log = log;
+    }
+
+    /** Adds a container to a network. Its namespace need not exist yet. */
+    public void join(String reservation, Member member) {
+        Sandbox sandbox;
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            members.put(reservation, member);
+            if (sandboxes.containsKey(member.sandbox())) {
+                return;
+            }
+            DnsProxy.Names names = (query, isStream) -> lookUp(member.sandbox(), query, isStream);
+            Consumer<String> errors = error -> logOnce(member.container(), error);
+            sandbox =
+                    new Sandbox(Path.of(member.sandbox()), namespace -> new DnsProxy(namespace, names, shared, errors));
+            sandboxes.put(member.sandbox(), sandbox);
+        }
+        sandbox.watch();
+    }
+
+    /** Starts the proxy if the namespace exists by now. Called while Docker waits for the driver, it precedes the container's program. */
+    public void prepare(String path) {
+        Sandbox sandbox = sandboxes.get(path);
+        if (sandbox != null) {
+            var _ = sandbox.poll();
+        }
+    }
+
+    /**
+     * Notes that a container runs. From now on a missing proxy is reported.
+     *
+     * @param pid the container's first process; 0 if unknown
+     */
+    public void started(String reservation, long pid, List<String> aliases) {
+        Member member = members.computeIfPresent(
+                reservation,
+                (_, old) -> new Member(old.container(), old.sandbox(), old.dockerNetwork(), old.overlay(), aliases));
+        Sandbox sandbox = member == null ? null : sandboxes.get(member.sandbox());
+        if (member != null && sandbox != null) {
+            sandbox.started(pid);
+            report(member, sandbox);
+        }
+    }
+
+    /** Tries again to start the proxies that are missing. */
+    public void retry() {
+        sandboxes.forEach((path, sandbox) -> {
+            sandbox.retry();
+            membersOf(path).stream().findFirst().ifPresent(member -> report(member, sandbox));
+        });
+    }
+
+    private void report(Member member, Sandbox sandbox) {
+        Optional<String> failure = sandbox.failure().filter(_ -> needsProxy.test(member.container()));
+        if (failure.isEmpty()) {
+            troubles.remove(member.sandbox());
+            return;
+        }
+        String gateway = member.overlay().spec().subnets().stream()
+                .filter(subnet -> subnet.base().isIpv4())
+                .map(subnet -> subnet.address(1).toString())
+                .findFirst()
+                .orElse("GATEWAY");
+        String trouble = "container " + member.container()
+                + " cannot resolve names on other hosts, because its DNS proxy at "
+                + DnsProxy.ADDRESS.getHostString() + ":" + DnsProxy.ADDRESS.getPort() + " did not start ("
+                + failure.get() + "): recreate the container with \"--dns " + gateway + "\", or with \"dns: " + gateway
+                + "\" in its Compose file";
+        synchronized (this) {
+            if (sandboxes.containsKey(member.sandbox()) && !trouble.equals(troubles.put(member.sandbox(), trouble))) {
+                log.accept(trouble);
+            }
+        }
+    }
+
+    /** Lists the containers that cannot resolve the overlay's names, each with the remedy. */
+    public List<String> troubles() {
+        return troubles.values().stream().sorted().toList();
+    }
+
+    /** Removes a container from a network. Does nothing if it is not a member. */
+    public void leave(String reservation) {
+        Member member;
+        Sandbox sandbox;
+        synchronized (this) {
+            member = members.remove(reservation);
+            if (member == null || !membersOf(member.sandbox()).isEmpty()) {
+                return;
+            }
+            troubles.remove(member.sandbox());
+            sandbox = sandboxes.remove(member.sandbox());
+        }
+        try {
+            if (sandbox != null) {
+                sandbox.close();
+            }
+        } catch (IOException e) {
+            logOnce(member.container(), e.toString());
+        }
+    }
+
+    private List<Member> membersOf(String sandbox) {
+        return members.values().stream()
+                .filter(member -> member.sandbox().equals(sandbox))
+                .sorted(Comparator.comparing(member -> member.overlay().spec().name()))
+                .toList();
+    }
+
+    private Optional<Lookup> lookUp(String sandbox, byte[] query, boolean isStream) {
+        List<Member> own = membersOf(sandbox);
+        List<Zone> zones = own.stream()
+                .flatMap(member -> member.overlay().services().zone().stream())
+                .toList();
+        Optional<Zone> all = zones.stream().findFirst().map(first -> first.beside(zones.subList(1, zones.size())));
+        return Lookup.of(query, isStream, all, name -> isLocal(name, own));
+    }
+
+    private boolean isLocal(String name, List<Member> asker) {
+        return members.values().stream()
+                .filter(other ->
+                        other.container().equals(name) || other.aliases().contains(name))
+                .anyMatch(other ->
+                        asker.stream().anyMatch(own -> own.dockerNetwork().equals(other.dockerNetwork())));
+    }
+
+    /** A container can provoke errors at will, so each kind is logged once. */
+    private void logOnce(String container, String error) {
+        if (loggedErrors.size() < MAX_DISTINCT_ERRORS && loggedErrors.add(error)) {
+            log.accept("DNS proxy of container " + container + ": " + error);
+        }
+    }
+
+    /** Stops all proxies. Containers that keep running query Docker's resolver directly again. */
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        // Deleting an nftables table waits for an RCU grace period, so the proxies are stopped concurrently.
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            members.keySet().forEach(reservation -> threads.execute(() -> leave(reservation)));
+        }
+    }
+}

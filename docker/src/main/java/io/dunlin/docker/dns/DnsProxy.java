@@ -1,0 +1,205 @@
+package io.dunlin.docker.dns;
+
+import io.dunlin.lb.dns.upstream.StreamMessages;
+import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.PortRedirect;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** The DNS proxy in one container's network namespace. It receives what the container sends to Docker's resolver. Thread-safe. */
+final class DnsProxy implements Closeable {
+    /**
+     * The port is fixed, so that the connection tracking entries of clients that keep their socket stay valid across a restart of the
+     * node. It lies above Linux's ephemeral ports.
+     */
+    static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.12"), 61_053);
+
+    private static final String TABLE = "dunlin-dns";
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    /** One container's share of the permits. A pending UDP query takes one. */
+    private static final int PERMITS = 256;
+
+    /** A TCP connection takes more permits, because its messages may be larger. */
+    private static final int PERMITS_PER_CONNECTION = 8;
+
+    /** Looks up the queries of one container. */
+    @FunctionalInterface
+    interface Names {
+        /** Returns empty if the message is not a query. */
+        Optional<Lookup> lookUp(byte[] query, boolean isStream);
+    }
+
+    /**
+     * What all proxies of a node share.
+     *
+     * @param permits bounds the pending queries and the connections of all containers together
+     */
+    record Shared(Semaphore permits, LongSupplier nanoClock) {}
+
+    private final Names names;
+    private final Shared shared;
+    private final Consumer<String> errors;
+    private final EmbeddedResolver docker;
+    private final Semaphore permits = new Semaphore(PERMITS);
+    private final Set<SocketChannel> connections = ConcurrentHashMap.newKeySet();
+    private final DatagramChannel datagrams;
+    private final ServerSocketChannel listener;
+    private final PortRedirect redirect;
+
+    /**
+     * Starts the proxy, and redirects the container's queries to it.
+     *
+     * @param errors receives failures that affect single queries
+     */
+    DnsProxy(NetworkNamespace namespace, Names names, Shared shared, Consumer<String> errors) throws IOException {
+        this.names = names;
+        this.shared = shared;
+        this.errors = errors;
+        this.docker = new EmbeddedResolver(namespace, ADDRESS.getAddress(), shared.nanoClock());
+        this.datagrams = namespace.call(() -> DatagramChannel.open(StandardProtocolFamily.INET));
+        try {
+            this.listener = namespace.call(() -> ServerSocketChannel.open(StandardProtocolFamily.INET));
+            try {
+                datagrams.bind(ADDRESS);
+                listener.bind(ADDRESS);
+                this.redirect = PortRedirect.add(namespace, TABLE, EmbeddedResolver.ADDRESS, ADDRESS);
+            } catch (IOException | RuntimeException e) {
+                listener.close();
+                throw e;
+            }
+        } catch (IOException | RuntimeException e) {
+            datagrams.close();
+            throw e;
+        }
+        ByteBuffer buffer = ByteBuffer.allocate(Lookup.MAX_DATAGRAM);
+        Thread.ofVirtual().name("docker-dns-udp").start(() -> repeat(() -> receive(buffer)));
+        Thread.ofVirtual().name("docker-dns-tcp").start(() -> repeat(this::accept));
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    /** Repeats a step until the proxy is closed. */
+    private void repeat(Step step) {
+        while (datagrams.isOpen() && listener.isOpen()) {
+            if (!attempt(step)) {
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
+            }
+        }
+    }
+
+    private boolean attempt(Step step) {
+        try {
+            step.run();
+            return true;
+        } catch (ClosedChannelException e) {
+            return false; // The proxy was closed.
+        } catch (IOException | RuntimeException e) {
+            errors.accept(e.toString());
+            return false;
+        }
+    }
+
+    private void receive(ByteBuffer buffer) throws IOException {
+        SocketAddress client = datagrams.receive(buffer.clear());
+        var query = new byte[buffer.position()];
+        buffer.get(0, query);
+        Lookup lookup = names.lookUp(query, false).orElse(null);
+        if (lookup == null) {
+            return;
+        }
+        if (!lookup.needsDocker()
+                || !spawn(1, () -> datagrams.send(ByteBuffer.wrap(askDocker(lookup, query, false)), client))) {
+            datagrams.send(ByteBuffer.wrap(lookup.withoutDocker()), client);
+        }
+    }
+
+    private void accept() throws IOException {
+        SocketChannel connection = listener.accept();
+        if (!spawn(PERMITS_PER_CONNECTION, () -> serve(connection))) {
+            connection.close();
+        }
+    }
+
+    private void serve(SocketChannel connection) throws IOException {
+        connections.add(connection);
+        try (connection) {
+            while (listener.isOpen()) {
+                byte[] query = StreamMessages.read(connection.socket(), IDLE_TIMEOUT.toNanos(), shared.nanoClock());
+                Lookup lookup = query == null ? null : names.lookUp(query, true).orElse(null);
+                if (query == null || lookup == null) {
+                    return;
+                }
+                byte[] response = lookup.needsDocker() ? askDocker(lookup, query, true) : lookup.withoutDocker();
+                connection.socket().getOutputStream().write(StreamMessages.framed(response, response.length));
+            }
+        } finally {
+            connections.remove(connection);
+        }
+    }
+
+    private byte[] askDocker(Lookup lookup, byte[] query, boolean isStream) {
+        try {
+            return lookup.with(isStream ? docker.overTcp(query) : docker.overUdp(query), isStream);
+        } catch (IOException e) {
+            errors.accept("Docker's resolver does not respond: " + e);
+            return lookup.withoutDocker();
+        }
+    }
+
+    /** Runs a step on a thread of its own. Returns false if the container or the node has too few permits left. */
+    private boolean spawn(int cost, Step step) {
+        if (!permits.tryAcquire(cost)) {
+            errors.accept("the container has too many pending queries");
+            return false;
+        }
+        if (!shared.permits().tryAcquire(cost)) {
+            permits.release(cost);
+            errors.accept("the containers of this host have too many pending queries");
+            return false;
+        }
+        Thread.ofVirtual().name("docker-dns-query").start(() -> {
+            try {
+                var _ = attempt(step);
+            } finally {
+                shared.permits().release(cost);
+                permits.release(cost);
+            }
+        });
+        return true;
+    }
+
+    /** Hands the container's queries back to Docker's resolver. */
+    @Override
+    public void close() throws IOException {
+        try (datagrams;
+                listener) {
+            redirect.close();
+        } finally {
+            for (SocketChannel connection : connections) {
+                connection.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.dunlin.docker.dns;
+
+import io.dunlin.docker.engine.Engine;
+import io.dunlin.lb.dns.upstream.ResolvConf;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Finds out from which network namespace Docker's resolver forwards a container's queries. Those that leave through the container's
+ * interface reach the node without a proxy.
+ *
+ * @param resolvConf the host's file
+ */
+public record DockerForwarding(Engine engine, Path resolvConf) {
+    /** From this version on, all servers of the host's resolv.conf are queried from the host's namespace, not only loopback ones. */
+    private static final int ALWAYS_FROM_HOST = 28;
+
+    /** Returns true if the queries bypass the node, or if that cannot be ruled out. Blocks. */
+    public boolean bypassesNode(String container) {
+        try {
+            return !engine.hasOwnDnsServers(container)
+                    && (engine.majorVersion() >= ALWAYS_FROM_HOST || hostUsesLoopback());
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    private boolean hostUsesLoopback() throws IOException {
+        return ResolvConf.parse(Files.readString(resolvConf, StandardCharsets.ISO_8859_1), _ -> {})
+                .nameservers()
+                .stream()
+                .anyMatch(server -> server.toInetAddress().isLoopbackAddress());
+    }
+}

@@ -1,0 +1,56 @@
+package io.dunlin.docker.dns;
+
+import io.dunlin.lb.dns.upstream.StreamMessages;
+import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.function.LongSupplier;
+
+/**
+ * A client of the DNS server that Docker runs in a container's network namespace. Thread-safe; blocks.
+ *
+ * @param source the address that queries are sent from, which the redirect exempts
+ */
+record EmbeddedResolver(NetworkNamespace namespace, InetAddress source, LongSupplier nanoClock) {
+    static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.11"), 53);
+
+    /** Docker tries up to three servers for four seconds each. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(13);
+
+    /** Returns the response. One that is longer than {@link Lookup#MAX_DATAGRAM} is cut off one byte after that. */
+    byte[] overUdp(byte[] query) throws IOException {
+        try (DatagramChannel channel = namespace.call(() -> DatagramChannel.open(StandardProtocolFamily.INET))) {
+            DatagramSocket socket = channel.bind(new InetSocketAddress(source, 0))
+                    .connect(ADDRESS)
+                    .socket();
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            socket.send(new DatagramPacket(query, query.length));
+            var response = new DatagramPacket(new byte[Lookup.MAX_DATAGRAM + 1], Lookup.MAX_DATAGRAM + 1);
+            socket.receive(response);
+            return Arrays.copyOf(response.getData(), response.getLength());
+        }
+    }
+
+    byte[] overTcp(byte[] query) throws IOException {
+        try (SocketChannel channel = namespace.call(() -> SocketChannel.open(StandardProtocolFamily.INET))) {
+            Socket socket = channel.bind(new InetSocketAddress(source, 0)).socket();
+            socket.connect(ADDRESS, (int) TIMEOUT.toMillis());
+            socket.getOutputStream().write(StreamMessages.framed(query, query.length));
+            byte[] response = StreamMessages.read(socket, TIMEOUT.toNanos(), nanoClock);
+            if (response == null) {
+                throw new SocketTimeoutException("no response");
+            }
+            return response;
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.dunlin.docker.dns;
+
+import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** A container's network namespace, which Docker calls its sandbox, and the proxy in it. Thread-safe. */
+final class Sandbox {
+    private static final Path OWN_NAMESPACE = Path.of("/proc/self/ns/net");
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
+    private static final int MAX_POLLS = 120_000;
+
+    /** Starts a proxy. */
+    @FunctionalInterface
+    interface Proxies {
+        DnsProxy start(NetworkNamespace namespace) throws IOException;
+    }
+
+    private final Path path;
+    private final Proxies proxies;
+
+    // guarded by this
+    private @Nullable DnsProxy proxy;
+    private @Nullable String failure;
+    private long pid;
+    private boolean hasStarted;
+    private boolean isClosed;
+
+    /** @param path where Docker mounts the namespace, now or later */
+    Sandbox(Path path, Proxies proxies) {
+        this.path = path;
+        this.proxies = proxies;
+    }
+
+    /**
+     * Starts the proxy now if the namespace exists, and otherwise as soon as it does. Docker 27 and older create it after their last
+     * call to the driver, and a mount raises no inotify event, so the path is polled.
+     */
+    void watch() {
+        if (!poll()) {
+            // A platform thread does not queue behind the node's other work while Docker is starting the container.
+            Thread.ofPlatform().name("docker-dns-watch").daemon().start(() -> {
+                for (int i = 0; i < MAX_POLLS && !poll(); i++) {
+                    LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+                }
+            });
+        }
+    }
+
+    /** Starts the proxy if the namespace is mounted. Returns false if it is too early for that. */
+    synchronized boolean poll() {
+        if (proxy != null || isClosed || hasStarted) {
+            return true;
+        }
+        if (!isMounted()) {
+            return false;
+        }
+        start(NetworkNamespace.of(path));
+        return true;
+    }
+
+    /**
+     * Notes that the container runs, and starts the proxy if there is none yet.
+     *
+     * @param process the container's first process, for a daemon whose mounts the node does not see; 0 if unknown
+     */
+    synchronized void started(long process) {
+        hasStarted = true;
+        pid = process == 0 ? pid : process;
+        retry();
+    }
+
+    /** Tries again to start the proxy of a running container. */
+    synchronized void retry() {
+        if (proxy != null || isClosed || !hasStarted) {
+            return;
+        }
+        if (isMounted()) {
+            start(NetworkNamespace.of(path));
+        } else if (pid != 0) {
+            start(NetworkNamespace.ofProcess(pid));
+        }
+    }
+
+    private void start(NetworkNamespace namespace) {
+        try {
+            proxy = proxies.start(namespace);
+            failure = null;
+        } catch (IOException | RuntimeException e) {
+            failure = e.getMessage() == null ? e.toString() : e.getMessage();
+        }
+    }
+
+    /** Docker creates an empty file first. All namespaces are on one file system, nsfs. */
+    private boolean isMounted() {
+        try {
+            return Files.exists(path)
+                    && Files.getAttribute(path, "unix:dev").equals(Files.getAttribute(OWN_NAMESPACE, "unix:dev"));
+        } catch (IOException e) {
+            return false; // Docker has just removed the file.
+        }
+    }
+
+    /** Returns why a running container has no proxy. */
+    synchronized Optional<String> failure() {
+        return hasStarted && !isClosed ? Optional.ofNullable(failure) : Optional.empty();
+    }
+
+    synchronized void close() throws IOException {
+        isClosed = true;
+        if (proxy != null) {
+            proxy.close();
+        }
+    }
+}
