@@ -7,17 +7,17 @@ import io.dunlin.node.addresses.AddressMessage.Content;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How nodes agree on networks and addresses without managers: each network has an owner, which grants its addresses. For one thread, which may wait
  * for a disk. Nothing leaves this, no answer, no announcement and no result, before the ledger that it follows from is kept.
+ * While the disk is full, what the state file already has is still confirmed, and nothing new is granted.
  */
 final class AddressProtocol {
     /** What waits for the disk; beyond, messages are lost, as on their way. */
@@ -32,8 +32,11 @@ final class AddressProtocol {
     private final NetworkDefinitions definitions;
     private final AddressGrants grants;
     private final AddressRequests requests;
-    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final Outbox outbox = new Outbox();
     private boolean isBehind;
+
+    /** What the state file has while it is behind the ledger; null until a write fails. */
+    private @Nullable StoredGrants stored;
 
     /** As of the last tick; for any thread. */
     private volatile Map<String, String> conflicts = Map.of();
@@ -56,7 +59,7 @@ final class AddressProtocol {
         this.cluster = cluster;
         this.nanoClock = nanoClock;
         this.errors = errors;
-        this.definitions = new NetworkDefinitions(self, ledger, cluster, times, waiting::add);
+        this.definitions = new NetworkDefinitions(self, ledger, cluster, times, outbox);
         this.grants = new AddressGrants(self, ledger, definitions, cluster, times, this::post);
         this.requests = new AddressRequests(self, definitions, times, this::post, firstAttempt);
     }
@@ -87,7 +90,7 @@ final class AddressProtocol {
     /** That there is none is said at once: it may be the disk that does not answer. */
     private void handOut(AddressRequests.Outcome outcome, Consumer<AddressRequests.Outcome> done) {
         if (outcome instanceof AddressRequests.Outcome.Has) {
-            waiting.add(() -> done.accept(outcome));
+            outbox.add(() -> done.accept(outcome));
         } else {
             done.accept(outcome);
         }
@@ -112,7 +115,7 @@ final class AddressProtocol {
 
     /** A user message came; those that are none of ours are passed over. */
     void heard(Bytes message) {
-        if (waiting.size() < MAX_WAITING) {
+        if (outbox.size() < MAX_WAITING) {
             AddressMessage.decode(message)
                     .filter(each -> each.to().equals(self))
                     .ifPresent(each -> handle(each.from(), each.about(), each.content()));
@@ -129,11 +132,21 @@ final class AddressProtocol {
     }
 
     private void post(String to, Attempt about, Content content) {
-        if (to.equals(self)) {
-            waiting.add(() -> handle(self, about, content));
-        } else {
-            waiting.add(() -> cluster.send(to, new AddressMessage(self, to, about, content).encode()));
-        }
+        outbox.addMessage(
+                file -> isCovered(file, to, about, content),
+                to.equals(self)
+                        ? () -> handle(self, about, content)
+                        : () -> cluster.send(to, new AddressMessage(self, to, about, content).encode()));
+    }
+
+    /** Whether a message would still be true if this node restarted with the given state file. */
+    private static boolean isCovered(StoredGrants file, String to, Attempt about, Content content) {
+        return switch (content) {
+            case Content.Request _, Content.Release _, Content.Stale _ -> true;
+            case Content.Granted(var addresses) ->
+                file.has(about.network(), new Holder(to, about.endpoint()), addresses);
+            case Content.Refused _, Content.Released _ -> false;
+        };
     }
 
     void tick() {
@@ -156,11 +169,22 @@ final class AddressProtocol {
 
     /** Keeps what changed, and then does what waited for that. After each of the above, or after some of them. */
     void settle() {
-        while (keep() && !waiting.isEmpty()) {
-            for (int i = waiting.size(); i > 0; i--) {
-                waiting.remove().run();
+        boolean hasRun = true;
+        while (hasRun) {
+            hasRun = keep() ? outbox.runAll() : outbox.runCovered(stored());
+        }
+    }
+
+    private StoredGrants stored() {
+        if (stored == null) {
+            try {
+                stored = StoredGrants.read(store);
+            } catch (IOException e) {
+                errors.record("the state of address pools cannot be read back", e);
+                return StoredGrants.NONE;
             }
         }
+        return stored;
     }
 
     private boolean keep() {
@@ -169,6 +193,7 @@ final class AddressProtocol {
             try {
                 store.write(ledger.toBytes());
                 isBehind = false;
+                stored = null;
             } catch (IOException e) {
                 errors.record("granted addresses are not kept for the next start", e); // tried again at the next tick
             }

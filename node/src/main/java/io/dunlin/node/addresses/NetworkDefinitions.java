@@ -34,7 +34,7 @@ final class NetworkDefinitions {
     private final AddressLedger ledger;
     private final AddressCluster cluster;
     private final AddressTimes times;
-    private final Consumer<Runnable> whenKept;
+    private final Outbox outbox;
 
     private final Map<String, Opening> openings = new LinkedHashMap<>();
     private final Map<String, Open> open = new TreeMap<>();
@@ -70,18 +70,12 @@ final class NetworkDefinitions {
     /** @param isVniGiven by a person, who then is to know */
     private record Open(NetworkRecord record, long since, boolean isVniGiven) {}
 
-    /** @param whenKept runs something when the ledger as it is by now outlives a crash */
-    NetworkDefinitions(
-            String self,
-            AddressLedger ledger,
-            AddressCluster cluster,
-            AddressTimes times,
-            Consumer<Runnable> whenKept) {
+    NetworkDefinitions(String self, AddressLedger ledger, AddressCluster cluster, AddressTimes times, Outbox outbox) {
         this.self = self;
         this.ledger = ledger;
         this.cluster = cluster;
         this.times = times;
-        this.whenKept = whenKept;
+        this.outbox = outbox;
     }
 
     /** What this node owned before is there again. */
@@ -303,12 +297,12 @@ final class NetworkDefinitions {
         ledger.learn(name, record);
         open.put(name, new Open(record, now, opening.asked.vni() != null));
         announce(name, record);
-        whenKept.accept(() -> opening.done.accept(new Outcome.Opened(record)));
+        outbox.add(file -> isCovered(file, name, record), () -> opening.done.accept(new Outcome.Opened(record)));
     }
 
     private void fail(Opening opening, String reason) {
         openings.remove(opening.asked.name());
-        whenKept.accept(() -> opening.done.accept(new Outcome.Refused(reason)));
+        outbox.add(() -> opening.done.accept(new Outcome.Refused(reason)));
     }
 
     /** Whether an elder network has the VNI, or some of the subnets, unless they were given. */
@@ -371,14 +365,23 @@ final class NetworkDefinitions {
 
     private void announce(String network, NetworkRecord record) {
         if (!record.equals(announced.put(network, record))) {
-            whenKept.accept(() -> cluster.announce(network, record));
+            outbox.add(file -> isCovered(file, network, record), () -> {
+                if (record.equals(announced.get(network))) { // On a full disk a later change may have overtaken it.
+                    cluster.announce(network, record);
+                }
+            });
         }
     }
 
     private void withdraw(String network) {
         if (announced.remove(network) != null) {
-            whenKept.accept(() -> cluster.withdraw(network));
+            outbox.add(() -> cluster.withdraw(network));
         }
+    }
+
+    /** Only a network's owner has to remember it: the others learn it again. */
+    private boolean isCovered(StoredGrants file, String network, NetworkRecord record) {
+        return !record.owner().equals(self) || file.has(network, record);
     }
 
     private void say(String what, String text, String network, String more) {

@@ -354,6 +354,61 @@ class AddressSimulationTest {
     }
 
     @Test
+    void anOwnerThatRestartsOnAFullDiskConfirmsWhatItHadStored() throws IOException {
+        SimulatedAddresses cluster = cluster(1);
+        openEverywhere(cluster, NAMES);
+        cluster.station("n1").attach("e");
+        cluster.station("n2").attach("e");
+        cluster.run(Duration.ofSeconds(5));
+        Map<String, List<IpAddress>> before = live(cluster);
+        assertThat(before).hasSize(2);
+
+        List<String> restarted = List.of("n1", "n2");
+        restarted.forEach(name -> cluster.station(name).crash());
+        for (String name : restarted) {
+            cluster.start(name).isDiskFull = true;
+        }
+        cluster.run(Duration.ofSeconds(10));
+        cluster.station("n3").attach("new"); // Puts the owner's ledger ahead of its file.
+        cluster.run(Duration.ofSeconds(1));
+        restarted.forEach(name -> cluster.station(name).open(BACKEND));
+        restarted.forEach(name -> cluster.station(name).attach("e"));
+        cluster.run(Duration.ofSeconds(10));
+        assertThat(live(cluster)).isEqualTo(before);
+        assertThat(cluster.station("n1").errors.snapshot().toString()).contains("no space left");
+
+        restarted.forEach(name -> cluster.station(name).isDiskFull = false);
+        cluster.station("n3").attach("new");
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(live(cluster)).containsAllEntriesOf(before).containsKey("n3/new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void noAddressIsGrantedTwiceWhileDisksFillUpAndNodesCrash(long seed) throws IOException {
+        SimulatedAddresses cluster = cluster(seed);
+        openEverywhere(cluster, NAMES);
+        for (int step = 0; step < STEPS; step++) {
+            Station station = cluster.station(NAMES.get(cluster.random.nextInt(3)));
+            String endpoint = "e" + cluster.random.nextInt(ENDPOINTS);
+            switch (cluster.random.nextInt(10)) {
+                case 0 -> station.isDiskFull = !station.isDiskFull;
+                case 1 -> {
+                    station.crash();
+                    Station again = cluster.start(station.name);
+                    again.isDiskFull = station.isDiskFull;
+                    again.open(BACKEND);
+                }
+                case 2, 3, 4 -> station.detach(endpoint);
+                default -> station.attach(endpoint);
+            }
+            cluster.run(Duration.ofMillis(cluster.random.nextInt(1000)));
+        }
+        assertThat(cluster.grants).isGreaterThan(20);
+        assertThat(cluster.doubles).isEmpty();
+    }
+
+    @Test
     void whatANodeKnewOfBeforeStandsBackBehindWhatOthersTell() throws IOException {
         SimulatedAddresses cluster = cluster(1);
         openEverywhere(cluster, NAMES);

@@ -1,0 +1,58 @@
+package io.dunlin.node.addresses;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Predicate;
+
+/**
+ * The effects of {@link AddressProtocol} (messages, announcements and results) that wait until the ledger they follow from
+ * is on disk. Not thread-safe.
+ */
+final class Outbox {
+    private final Queue<Effect> waiting = new ArrayDeque<>();
+
+    private record Effect(Predicate<StoredGrants> isCovered, boolean isMessage, Runnable action) {}
+
+    /** Queues an effect that holds whatever the state file has. */
+    void add(Runnable action) {
+        add(_ -> true, action);
+    }
+
+    /** Queues an effect. If the ledger cannot be written, it runs only if the state file already covers it. */
+    void add(Predicate<StoredGrants> isCovered, Runnable action) {
+        waiting.add(new Effect(isCovered, false, action));
+    }
+
+    /** Queues a message. One that is not covered is dropped rather than kept: its receiver asks again. */
+    void addMessage(Predicate<StoredGrants> isCovered, Runnable send) {
+        waiting.add(new Effect(isCovered, true, send));
+    }
+
+    int size() {
+        return waiting.size();
+    }
+
+    /** Runs the effects that are queued now, after the ledger has been written. Returns whether there were any. */
+    boolean runAll() {
+        int count = waiting.size();
+        for (int i = 0; i < count; i++) {
+            waiting.remove().action().run();
+        }
+        return count > 0;
+    }
+
+    /** Runs the effects that an outdated state file covers. Returns whether there were any. */
+    boolean runCovered(StoredGrants stored) {
+        boolean hasRun = false;
+        for (int i = waiting.size(); i > 0; i--) {
+            Effect effect = waiting.remove();
+            if (effect.isCovered().test(stored)) {
+                effect.action().run();
+                hasRun = true;
+            } else if (!effect.isMessage()) {
+                waiting.add(effect);
+            }
+        }
+        return hasRun;
+    }
+}
