@@ -15,6 +15,7 @@ import io.dunlin.ipam.Refusal.NotHeld;
 import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -262,6 +263,29 @@ public final class IpamState {
 
     private long quarantineMillis() {
         return config.quarantine().toMillis();
+    }
+
+    /**
+     * Passes over a share of the free values in every pool: the subnets, VNIs and ports, and the addresses of the given
+     * subnets. They stay free and can be claimed, but {@link Policy#NEXT_FIT} grants them last. Use this on a state that was
+     * restored from an old copy, whose next values may have been granted since. It has no effect under
+     * {@link Policy#LOWEST_FIRST}.
+     *
+     * @param percent of the free values of each pool, from 0 to 99
+     * @param granted the subnets whose addresses are concerned; those that are not granted are ignored
+     */
+    public void skip(int percent, Collection<Subnet> granted) {
+        if (percent < 0 || percent > 99) {
+            throw new IllegalArgumentException("cannot skip " + percent + " % of a pool: expected 0 to 99");
+        }
+        subnets.values().forEach(pools -> CursorSkip.skip(pools.pool().numbers(), percent));
+        numbers.values().forEach(pool -> CursorSkip.skip(pool.numbers(), percent));
+        for (Subnet subnet : granted) {
+            SubnetAddresses pool = addressesOf(subnet);
+            if (pool != null) {
+                CursorSkip.skip(pool.pool().numbers(), percent);
+            }
+        }
     }
 
     /** How the addresses of a granted subnet are handed out; empty: it is not granted. */

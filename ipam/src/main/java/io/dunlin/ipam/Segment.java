@@ -69,6 +69,11 @@ final class Segment {
         cursor = number + 1;
     }
 
+    /** The next search begins at that number. */
+    void moveTo(long number) {
+        cursor = number;
+    }
+
     /** Whether all of its numbers have had their turn in this round through all segments. */
     boolean isThrough() {
         return cursor == last + 1;

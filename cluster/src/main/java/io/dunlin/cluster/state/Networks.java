@@ -29,6 +29,9 @@ import java.util.stream.Collectors;
 
 /** Networks, and who has which of their addresses. For one thread. */
 final class Networks {
+    private static final int MIN_SKIP_PERCENT = 50;
+    private static final int SKIP_SPREAD_PERCENT = 25;
+
     private final IpamState pools;
     private final SortedMap<String, NetworkEntry> byId = new TreeMap<>();
     private final Map<String, String> idsByName = new TreeMap<>();
@@ -257,6 +260,21 @@ final class Networks {
                 detach(id, node, holder.endpoint(), nowMillis);
             }
         }));
+    }
+
+    /**
+     * Moves allocation away from the addresses, subnets and VNIs that were next in line. A state that is restored from a
+     * backup does not know which of them were allocated since, and running nodes may still use those.
+     *
+     * @param manager the id of the manager that takes over. It varies the distance, so that two restores of one backup do
+     *     not continue at the same place
+     */
+    void skipLostAllocations(String manager) {
+        pools.skip(
+                MIN_SKIP_PERCENT + Math.floorMod(manager.hashCode(), SKIP_SPREAD_PERCENT),
+                byId.values().stream()
+                        .flatMap(network -> subnets(network).stream())
+                        .toList());
     }
 
     static Outcome notFound(String id) {

@@ -4,6 +4,7 @@ import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Outcome;
 import io.dunlin.ipam.Address;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +22,7 @@ final class AddressWishes {
 
     private final SwarmPart membership;
     private final Host host;
+    private final Refusals refusals;
     private final Thread thread;
     private final Map<Endpoint, List<Address>> open = new LinkedHashMap<>(); // under this
     private @Nullable Endpoint underWay; // under this
@@ -28,7 +30,14 @@ final class AddressWishes {
     /** @param network its id */
     record Endpoint(String network, String name) {}
 
-    AddressWishes(String node, SwarmPart membership, Host host) {
+    /** Hears that the managers have refused addresses to an endpoint. */
+    @FunctionalInterface
+    interface Refusals {
+        void refused(Endpoint endpoint, List<Address> addresses, String reason);
+    }
+
+    AddressWishes(String node, SwarmPart membership, Host host, Refusals refusals) {
+        this.refusals = refusals;
         this.membership = membership;
         this.host = host;
         this.thread = Thread.ofVirtual().name("dunlin-wishes-" + node).start(this::run);
@@ -77,10 +86,13 @@ final class AddressWishes {
     private boolean ask(Endpoint endpoint, List<Address> addresses) throws InterruptedException {
         String node = membership.node();
         try {
-            var _ = membership.change(
+            Outcome outcome = membership.change(
                     addresses.isEmpty()
                             ? new Command.Detach(endpoint.network(), node, endpoint.name())
                             : new Command.Attach(endpoint.network(), node, endpoint.name(), addresses));
+            if (outcome instanceof Outcome.Refused refused) {
+                refusals.refused(endpoint, addresses, refused.text());
+            }
             return true; // a claim that is refused is refused again when the endpoint comes
         } catch (Refused e) {
             return false; // nothing can be decided for now

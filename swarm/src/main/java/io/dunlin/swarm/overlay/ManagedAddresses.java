@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Networks and addresses as the managers of a swarm have decided. What this node had before it has again without them: it keeps that on its disk. Only what is new has to
@@ -48,6 +49,8 @@ final class ManagedAddresses implements AddressAuthority {
     private final boolean isUnderlayIpv4;
     private final BooleanSupplier knowsCluster;
     private final AddressWishes wishes;
+    private final HeldAddresses held = new HeldAddresses(this::claim);
+    private final Consumer<News> listener = this::heard;
 
     /** Endpoints that the node has, or waits for. */
     private final Set<AddressWishes.Endpoint> expected = ConcurrentHashMap.newKeySet();
@@ -62,20 +65,31 @@ final class ManagedAddresses implements AddressAuthority {
         this.membership = membership;
         this.isUnderlayIpv4 = dataPath.isIpv4();
         this.knowsCluster = knowsCluster;
-        this.wishes = new AddressWishes(membership.node(), membership, host);
+        this.wishes = new AddressWishes(membership.node(), membership, host, held::refused);
+        membership.listen(listener);
         this.tidier = Thread.ofVirtual()
                 .name("dunlin-tidier-" + membership.node())
                 .start(() -> {
                     try {
-                        host.pause().sleep(RETURN);
-                        giveBack();
+                        while (true) {
+                            host.pause().sleep(RETURN);
+                            giveBack();
+                        }
                     } catch (InterruptedException e) {
                         // stopped
                     }
                 });
     }
 
-    /** Frees what this node had in an earlier life, and has not asked for since: commands had made it, or its end was not heard. */
+    private void heard(News news) {
+        held.reconcile(news.view());
+    }
+
+    private void claim(AddressWishes.Endpoint endpoint, List<Address> addresses) {
+        wishes.put(endpoint, addresses);
+    }
+
+    /** Releases allocations that no endpoint here uses: they are left from before a restart, or came back with a backup. */
     private void giveBack() {
         view().stream()
                 .flatMap(view -> view.endpoints().stream())
@@ -145,7 +159,10 @@ final class ManagedAddresses implements AddressAuthority {
 
     @Override
     public void close(String network) {
-        open.remove(network);
+        NetworkEntry closed = open.remove(network);
+        if (closed != null) {
+            held.removeAll(closed.id());
+        }
     }
 
     // ------------------------------------------------------------------ addresses
@@ -180,6 +197,7 @@ final class ManagedAddresses implements AddressAuthority {
         AddressWishes.Endpoint endpoint = endpoint(network, name);
         expected.add(endpoint);
         List<Address> claimed = wanted.stream().map(IpamAddresses::address).toList();
+        held.remove(endpoint);
         try {
             wishes.drop(endpoint);
         } catch (InterruptedException e) {
@@ -190,7 +208,9 @@ final class ManagedAddresses implements AddressAuthority {
             ask(endpoint, claimed);
         }
         News news = membership.await(heard -> isGranted(heard.view(), endpoint, claimed), NEWS);
-        return granted(news.view(), endpoint).stream().map(IpamAddresses::ip).toList();
+        List<Address> addresses = granted(news.view(), endpoint);
+        held.put(endpoint, addresses);
+        return addresses.stream().map(IpamAddresses::ip).toList();
     }
 
     private void ask(AddressWishes.Endpoint endpoint, List<Address> claimed) throws IOException {
@@ -218,13 +238,7 @@ final class ManagedAddresses implements AddressAuthority {
     @Override
     public Optional<String> refusal(String network, String name) {
         NetworkEntry entry = open.get(network);
-        return entry == null
-                        || view().isEmpty()
-                        || view().filter(view ->
-                                        isGranted(view, new AddressWishes.Endpoint(entry.id(), name), List.of()))
-                                .isPresent()
-                ? Optional.empty()
-                : Optional.of("the swarm's managers have taken it back");
+        return entry == null ? Optional.empty() : held.refusal(new AddressWishes.Endpoint(entry.id(), name));
     }
 
     @Override
@@ -232,7 +246,10 @@ final class ManagedAddresses implements AddressAuthority {
         endpoints.forEach((name, addresses) -> {
             AddressWishes.Endpoint endpoint = endpoint(network, name);
             expected.add(endpoint);
-            wishes.put(endpoint, addresses.stream().map(IpamAddresses::address).toList());
+            List<Address> claimed =
+                    addresses.stream().map(IpamAddresses::address).toList();
+            held.put(endpoint, claimed);
+            claim(endpoint, claimed);
         });
     }
 
@@ -246,6 +263,7 @@ final class ManagedAddresses implements AddressAuthority {
         if (open.containsKey(network) && !Holders.isVips(name)) {
             AddressWishes.Endpoint endpoint = endpoint(network, name);
             expected.remove(endpoint);
+            held.remove(endpoint);
             wishes.put(endpoint, List.of());
         }
     }
@@ -297,6 +315,7 @@ final class ManagedAddresses implements AddressAuthority {
     }
 
     void stop() {
+        membership.ignore(listener);
         tidier.interrupt();
         wishes.stop();
     }

@@ -9,16 +9,20 @@ import io.dunlin.cluster.manager.MemoryPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.ipam.Address;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,14 +31,14 @@ import org.junit.jupiter.api.Test;
 class ManagedAddressesTest {
     private static final String NETWORK = "backend";
 
-    private final CountDownLatch anHour = new CountDownLatch(1);
+    private final Semaphore anHour = new Semaphore(0);
     private final Host real = Host.of(Clock.systemUTC(), new SecureRandom());
     private final Host host = new Host(
             real.clock(),
             real.nanoClock(),
             time -> {
                 if (time.equals(ManagedAddresses.RETURN)) {
-                    anHour.await();
+                    anHour.acquire();
                 } else {
                     real.pause().sleep(time);
                 }
@@ -42,11 +46,13 @@ class ManagedAddressesTest {
             real.random());
 
     private MemoryPart part;
+    private MemoryPart other;
     private ManagedAddresses addresses;
 
     @BeforeEach
     void aNodeThatHadThreeEndpoints() throws IOException {
-        var managers = new MemoryManagers(host, IpamConfig.defaults(), 4789);
+        var managers = new MemoryManagers(host, IpamConfig.defaults().quarantine(Duration.ZERO), 4789);
+        other = managers.join("host2", new InetSocketAddress("198.18.0.2", 2377), Role.MANAGER);
         part = managers.join("host1", new InetSocketAddress("198.18.0.1", 2377), Role.MANAGER);
         part.change(new Command.CreateNetwork(NetworkEntry.of("n1", NETWORK)));
         for (String endpoint : List.of("attached", "late", "forgotten")) {
@@ -69,12 +75,38 @@ class ManagedAddressesTest {
                         .toList());
     }
 
+    /** Releasing the address behind the node's back is what a restored backup amounts to. */
+    @Test
+    void claimsAnAddressAgainThatTheManagersHaveForgotten() throws IOException {
+        List<IpAddress> had = addresses.attach(NETWORK, "attached", List.of());
+        part.change(new Command.Detach("n1", part.node(), "attached"));
+
+        await(() -> part.news().orElseThrow().view().endpoints().size() == 3);
+        assertThat(addresses.refusal(NETWORK, "attached")).isEmpty();
+        assertThat(addresses.attach(NETWORK, "attached", List.of())).isEqualTo(had);
+    }
+
+    @Test
+    void givesUpAnAddressThatTheManagersHaveAllocatedToAnother() throws IOException {
+        List<IpAddress> had = addresses.attach(NETWORK, "attached", List.of());
+        List<Address> contested = List.of(IpamAddresses.address(had.getFirst()));
+        part.cutOff(true);
+        other.change(new Command.Attach("n1", part.node(), "attached", List.of(Address.parse("10.0.0.99"))));
+        assertThat(other.change(new Command.Attach("n1", other.node(), "rival", contested)))
+                .isEqualTo(Outcome.DONE);
+        part.cutOff(false);
+
+        await(() -> addresses.refusal(NETWORK, "attached").isPresent());
+        assertThat(addresses.attach(NETWORK, "attached", List.of())).containsExactly(IpAddress.parse("10.0.0.99"));
+        assertThat(addresses.refusal(NETWORK, "attached")).isEmpty();
+    }
+
     @Test
     void givesBackWhatNobodyWantsAnHourAfterItsStart() throws IOException {
         List<IpAddress> had = addresses.attach(NETWORK, "attached", List.of());
         addresses.expect(NETWORK, "late");
         assertThat(granted()).containsExactly("attached", "forgotten", "late");
-        anHour.countDown();
+        anHour.release();
         await(
                 () -> "forgotten is still there",
                 () -> part.news().orElseThrow().view().endpoints().stream()

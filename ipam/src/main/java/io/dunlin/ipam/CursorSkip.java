@@ -1,0 +1,54 @@
+package io.dunlin.ipam;
+
+import java.util.List;
+
+/** Moves a pool's next-fit cursor past a share of its free numbers. They stay free, and have their turn last. */
+final class CursorSkip {
+    /** Counts are capped, which keeps the arithmetic signed even for an IPv6 /64. */
+    private static final long MAX_COUNT = 1L << 32;
+
+    private static final int PERCENT = 100;
+
+    private CursorSkip() {}
+
+    static void skip(NumberPool pool, int percent) {
+        List<Segment> segments = pool.segments();
+        long free = 0;
+        for (Segment segment : segments) {
+            free = Math.min(MAX_COUNT, free + free(pool, segment.first(), segment.last()));
+        }
+        long left = free * percent / PERCENT;
+        while (left > 0) { // Two rounds at most: the rest of the current one, and the next.
+            for (Segment segment : segments) {
+                long ahead = segment.isThrough() ? 0 : free(pool, segment.cursor(), segment.last());
+                if (ahead > left) {
+                    segment.moveTo(nthFree(pool, segment, left + 1));
+                    return;
+                }
+                left -= ahead;
+                segment.endRound();
+            }
+            segments.forEach(Segment::beginRound);
+        }
+    }
+
+    /** Finds the n-th free number from the segment's cursor on, counting from 1, by binary search. */
+    private static long nthFree(NumberPool pool, Segment segment, long n) {
+        long low = segment.cursor();
+        long high = segment.last();
+        while (low != high) {
+            long middle = low + ((high - low) >>> 1);
+            if (free(pool, segment.cursor(), middle) >= n) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return low;
+    }
+
+    private static long free(NumberPool pool, long first, long last) {
+        long count = last - first + 1 - pool.taken().count(first, last);
+        return Long.compareUnsigned(count, MAX_COUNT) > 0 ? MAX_COUNT : count;
+    }
+}

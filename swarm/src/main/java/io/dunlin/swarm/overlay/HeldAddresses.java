@@ -1,0 +1,82 @@
+package io.dunlin.swarm.overlay;
+
+import io.dunlin.cluster.state.NodeView;
+import io.dunlin.ipam.Address;
+import io.dunlin.swarm.overlay.AddressWishes.Endpoint;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * The addresses that a node's endpoints use, compared with what the managers have allocated.
+ *
+ * <p>Managers that were restored from a backup have forgotten recent allocations. The node then claims the addresses again,
+ * so that they stay with their endpoints and go to nobody else. Only if the managers refuse does the endpoint have to give
+ * them up. Thread-safe.
+ */
+final class HeldAddresses {
+    private final BiConsumer<Endpoint, List<Address>> claim;
+    private final Map<Endpoint, Held> held = new HashMap<>();
+
+    private static final class Held {
+        final List<Address> addresses;
+        boolean isClaimed;
+        Optional<String> refusal = Optional.empty();
+
+        Held(List<Address> addresses) {
+            this.addresses = addresses;
+        }
+    }
+
+    /** @param claim asks the managers for exactly these addresses, without waiting */
+    HeldAddresses(BiConsumer<Endpoint, List<Address>> claim) {
+        this.claim = claim;
+    }
+
+    synchronized void put(Endpoint endpoint, List<Address> addresses) {
+        held.put(endpoint, new Held(addresses));
+    }
+
+    synchronized void remove(Endpoint endpoint) {
+        held.remove(endpoint);
+    }
+
+    /** Forgets the endpoints of the network with this id. */
+    synchronized void removeAll(String network) {
+        held.keySet().removeIf(endpoint -> endpoint.network().equals(network));
+    }
+
+    /** Claims the addresses that the view lacks, once for each time that they go missing. */
+    synchronized void reconcile(NodeView view) {
+        Map<Endpoint, Set<Address>> allocated = new HashMap<>();
+        view.endpoints()
+                .forEach(
+                        each -> allocated.put(new Endpoint(each.network(), each.name()), Set.copyOf(each.addresses())));
+        held.forEach((endpoint, each) -> {
+            if (Set.copyOf(each.addresses).equals(allocated.get(endpoint))) {
+                each.isClaimed = false;
+                each.refusal = Optional.empty();
+            } else if (!each.isClaimed) {
+                each.isClaimed = true;
+                claim.accept(endpoint, each.addresses);
+            }
+        });
+    }
+
+    /** Records that the managers have refused a claim. */
+    synchronized void refused(Endpoint endpoint, List<Address> addresses, String reason) {
+        Held each = held.get(endpoint);
+        if (each != null && each.addresses.equals(addresses)) {
+            each.refusal = Optional.of("the swarm's managers have taken it back: " + reason);
+        }
+    }
+
+    /** Says why the endpoint must give up its addresses. Empty if it may keep them. */
+    synchronized Optional<String> refusal(Endpoint endpoint) {
+        Held each = held.get(endpoint);
+        return each == null ? Optional.empty() : each.refusal;
+    }
+}
