@@ -28,8 +28,21 @@ public interface Swarm {
     /** Finds a node; {@code self} is the one that is asked. */
     SwarmMember member(String node) throws IOException;
 
-    /** Makes a node a manager or a worker. It takes up its new part by itself. */
+    /**
+     * Makes a node a manager or a worker. It takes up its new part by itself.
+     *
+     * @throws IllegalStateException if a majority of the managers would no longer be reachable
+     */
     SwarmMember setRole(String node, SwarmRole role) throws IOException;
+
+    /**
+     * Makes a node a manager or a worker.
+     *
+     * @param isForced whether to change the role even if the swarm would lose its quorum
+     */
+    default SwarmMember setRole(String node, SwarmRole role, boolean isForced) throws IOException {
+        return setRole(node, role);
+    }
 
     SwarmMember setAvailability(String node, Availability availability) throws IOException;
 
@@ -39,7 +52,7 @@ public interface Swarm {
     /**
      * Removes a node for good. Its addresses are free, and all keys turn at once, so that it can read nothing of what is said from then on.
      *
-     * @param isForced also one that is up, or a manager
+     * @param isForced also one that is up, or a manager, even if the swarm would lose its quorum
      * @return the node as it was
      */
     SwarmMember remove(String node, boolean isForced) throws IOException;

@@ -29,14 +29,15 @@ record UpdateNodeRequest(Swarm swarm) implements Request {
 
     @Override
     public Answer answer(JsonNode request) throws IOException {
-        var fields = new RequestFields(request, "ask", "node", "role", "availability", "labels", "withoutLabels");
+        var fields =
+                new RequestFields(request, "ask", "node", "role", "availability", "labels", "withoutLabels", "force");
         String name = fields.required("node");
         SwarmRole role = constant(SwarmRole.class, fields, "role");
         Availability availability = constant(Availability.class, fields, "availability");
         SwarmMember node = swarm.member(name);
         Map<String, String> labels = labels(node, fields);
         if (role != null) {
-            node = swarm.setRole(node.id(), role);
+            node = swarm.setRole(node.id(), role, fields.yesOrNo("force"));
         }
         if (availability != null && availability != node.availability()) {
             node = swarm.setAvailability(node.id(), availability);

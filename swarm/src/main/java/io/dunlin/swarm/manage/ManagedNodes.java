@@ -111,13 +111,25 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
     }
 
     SwarmMember setRole(String name, SwarmRole wanted) throws IOException {
+        return setRole(name, wanted, false);
+    }
+
+    SwarmMember setRole(String name, SwarmRole wanted, boolean isForced) throws IOException {
         Agreement manager = part.requireManager();
         Role role = Role.valueOf(wanted.name());
-        return change(
-                manager,
-                find(manager, name),
-                before -> new Command.SetRole(before.id(), role),
-                after -> after.role() == role);
+        NodeEntry entry = find(manager, name);
+        if (!isForced) {
+            requireQuorum(manager, entry, role, role == Role.MANAGER ? "promote" : "demote");
+        }
+        return change(manager, entry, before -> new Command.SetRole(before.id(), role), after -> after.role() == role);
+    }
+
+    private void requireQuorum(Agreement manager, NodeEntry entry, Role role, String verb) throws IOException {
+        Optional<String> objection = QuorumGuard.objection(manager, part.node(), entry, role);
+        if (objection.isPresent()) {
+            throw new IllegalStateException("cannot " + verb + " node " + entry.name() + ": " + objection.get()
+                    + ". Bring those nodes back or demote them first, or use --force");
+        }
     }
 
     SwarmMember setAvailability(String name, Availability availability) throws IOException {
@@ -146,7 +158,7 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
 
     private SwarmMember change(Agreement manager, NodeEntry before, Change change, Predicate<NodeEntry> isDone)
             throws IOException {
-        Decisions.require(manager.change(change.of(before)));
+        Decisions.make(manager, change.of(before));
         return describe(manager, manager.find(state -> state.node(before.id()).filter(isDone)));
     }
 
@@ -154,6 +166,9 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
         Agreement manager = part.requireManager();
         NodeEntry entry = find(manager, name);
         SwarmMember before = describe(manager, entry);
+        if (!isForced) {
+            requireQuorum(manager, entry, Role.WORKER, "remove");
+        }
         if (!isForced && before.isUp()) {
             throw new IllegalStateException("node " + before.name() + " (" + before.id()
                     + ") is up: have it leave (\"overlay-node swarm leave\" there), or remove it with --force");

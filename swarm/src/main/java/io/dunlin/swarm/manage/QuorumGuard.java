@@ -1,0 +1,67 @@
+package io.dunlin.swarm.manage;
+
+import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.Role;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Checks that a majority of the managers is still reachable after a role change.
+ *
+ * <p>It asks the managers which nodes they hear right now. Gossip would not do: it reports a node as up for seconds after a
+ * crash, and as down for a moment after it has joined.
+ */
+final class QuorumGuard {
+    /** A busy node may miss one probe, which takes a quarter of a second. */
+    private static final int PROBES = 8;
+
+    private QuorumGuard() {}
+
+    /**
+     * Explains how the swarm would lose its quorum if a node took this role. Removing a manager counts as demoting it.
+     *
+     * @param self the id of the node whose manager is asked
+     * @return empty if the change is safe
+     */
+    static Optional<String> objection(Agreement manager, String self, NodeEntry node, Role role) throws IOException {
+        List<NodeEntry> after = new ArrayList<>(manager.read(state -> state.nodes().stream()
+                .filter(each -> each.role() == Role.MANAGER && !each.id().equals(node.id()))
+                .toList()));
+        if (role == Role.MANAGER) {
+            after.add(node);
+        }
+        if (node.role() == role || after.isEmpty()) {
+            return Optional.empty(); // The state machine itself refuses to give up the last manager.
+        }
+        Set<String> missing = after.stream().map(NodeEntry::id).collect(Collectors.toCollection(HashSet::new));
+        missing.add(node.id());
+        missing.remove(self);
+        int needed = after.size() / 2 + 1;
+        List<String> unreachable = List.of();
+        for (int probe = 0; probe < PROBES; probe++) {
+            Set<String> heard = new HashSet<>(manager.heard(Set.copyOf(missing)));
+            heard.removeAll(manager.silent()); // The node runs, but its manager takes no part in Raft.
+            missing.removeAll(heard);
+            unreachable = after.stream()
+                    .filter(each -> missing.contains(each.id()))
+                    .map(NodeEntry::name)
+                    .sorted()
+                    .toList();
+            if (after.size() - unreachable.size() >= needed) {
+                return Optional.empty();
+            }
+        }
+        // Adding a reachable manager, or dropping an unreachable one, is a step towards a quorum.
+        boolean isImprovement = missing.contains(node.id()) == (role == Role.WORKER);
+        return isImprovement
+                ? Optional.empty()
+                : Optional.of("the swarm would lose its quorum: " + needed + " of " + after.size()
+                        + " managers would be needed, and " + String.join(", ", unreachable) + " cannot be reached");
+    }
+}
