@@ -92,12 +92,17 @@ final class AllocationFilter {
     List<News> update(Allocations latest, long nowNanos) {
         allocations = latest;
         var changes = new ArrayList<News>();
+        var additions = new ArrayList<News>();
         for (Entry entry : List.copyOf(rows.values())) {
             Verdict verdict = check(entry.row());
             if (!verdict.equals(entry.verdict())) {
-                put(new Entry(entry.row(), verdict, entry.isHeld()), nowNanos, changes);
+                put(
+                        new Entry(entry.row(), verdict, entry.isHeld()),
+                        nowNanos,
+                        verdict.admitted() == null ? changes : additions);
             }
         }
+        changes.addAll(additions); // last, so that an address that moves does not count as a conflict
         return changes;
     }
 

@@ -1,0 +1,189 @@
+package io.dunlin.node.managers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.RowChange;
+import io.dunlin.gossip.RowChange.Cause;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.Refusals;
+import io.dunlin.node.peers.Claim;
+import io.dunlin.node.peers.ClusterMember.News;
+import io.dunlin.node.peers.GossipedPeers;
+import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.node.records.NodeRecord;
+import io.dunlin.node.records.RowKey;
+import io.dunlin.node.records.ServiceRole;
+import io.dunlin.node.services.KnownServices;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a node's table of peers contains behind the filter. */
+class AllocationFilterTest {
+    private static final Vni VNI = new Vni(7);
+    private static final IpAddress SELF = IpAddress.parse("192.0.2.1");
+    private static final IpAddress ADDRESS = IpAddress.parse("10.0.0.2");
+    private static final long GRACE = AllocationFilter.GRACE.toNanos();
+
+    private final Refusals refusals = new Refusals("me");
+    private final GossipedPeers peers = new GossipedPeers(
+            "me",
+            SELF,
+            SELF,
+            4789,
+            refusals,
+            new KnownServices("me", () -> 0, refusals, new ErrorLog("me"), () -> {}, () -> {}));
+    private final AllocationFilter filter = new AllocationFilter("me", new Allocated(Map.of(), Set.of()));
+    private final List<String> reported = new ArrayList<>();
+    private long now;
+
+    private record Allocated(Map<IpAddress, String> owners, Set<String> served) implements Allocations {
+        @Override
+        public boolean mayUse(String node, Vni network, IpAddress address) {
+            return node.equals(owners.get(address));
+        }
+
+        @Override
+        public boolean mayServe(String node, Vni network, String service) {
+            return served.contains(service);
+        }
+
+        @Override
+        public boolean mayDefine(String node, Vni network, ServiceSpec service) {
+            return false;
+        }
+    }
+
+    @BeforeEach
+    void twoPeers() {
+        for (var peer : Map.of("a", "192.0.2.2", "b", "192.0.2.3").entrySet()) {
+            var record = new NodeRecord(4789, List.of(IpAddress.parse(peer.getValue())));
+            hear(new RowChange.Added(new Row(NodeRecord.TABLE, peer.getKey(), record.encode(), peer.getKey(), 1, 1)));
+        }
+    }
+
+    private static Row row(String owner, long generation, EndpointRecord endpoint) {
+        return new Row(EndpointRecord.TABLE, RowKey.of(VNI, "web"), endpoint.encode(), owner, generation, 2);
+    }
+
+    private static Row claim(String owner, IpAddress... addresses) {
+        return row(owner, 1, new EndpointRecord(VNI, 0, List.of(addresses)));
+    }
+
+    private void hear(RowChange change) {
+        learn(filter.filter(List.of(new News.Changed(change)), now));
+    }
+
+    private void allocateTo(String node, String... served) {
+        learn(filter.update(new Allocated(Map.of(ADDRESS, node), Set.of(served)), now));
+    }
+
+    private void learn(List<News> batch) {
+        for (News news : batch) {
+            switch (news) {
+                case News.Changed(var change) -> peers.apply(change);
+                case News.Forgot(var table, var owner) -> peers.forgot(table, owner);
+            }
+        }
+    }
+
+    private List<Claim> known() {
+        return peers.endpoints(VNI, _ -> true);
+    }
+
+    private void advance(long nanos) {
+        now += nanos;
+        filter.report(now, (owner, why) -> reported.add(owner + ": " + why));
+    }
+
+    @Test
+    void anAnnouncementIsAcceptedWhenItsAllocationArrivesAndIsNotReported() {
+        hear(new RowChange.Added(claim("a", ADDRESS)));
+        advance(GRACE - 1);
+        assertThat(known()).isEmpty();
+
+        allocateTo("a");
+        advance(GRACE);
+        assertThat(known()).extracting(Claim::owner).containsExactly("a");
+        assertThat(reported).isEmpty();
+    }
+
+    @Test
+    void anOlderClaimDoesNotTakeAnAllocatedAddressAndIsReportedOnce() {
+        allocateTo("a");
+        hear(new RowChange.Added(claim("a", ADDRESS)));
+        hear(new RowChange.Added(row("b", 0, new EndpointRecord(VNI, 0, List.of(ADDRESS)))));
+        advance(GRACE);
+        allocateTo("a");
+        advance(GRACE);
+
+        assertThat(known()).extracting(Claim::owner).containsExactly("a");
+        assertThat(reported).singleElement().asString().startsWith("b: ").contains("10.0.0.2");
+    }
+
+    @Test
+    void theClaimFollowsTheAllocationWithoutNewGossip() {
+        hear(new RowChange.Added(claim("a", ADDRESS)));
+        hear(new RowChange.Added(claim("b", ADDRESS)));
+        for (String node : List.of("a", "b", "a")) {
+            allocateTo(node);
+            assertThat(known()).extracting(Claim::owner).containsExactly(node);
+        }
+        assertThat(peers.stats(0).conflicts()).isZero();
+    }
+
+    @Test
+    void anAcceptedRowCannotBeExtendedByAnotherAddress() {
+        allocateTo("a");
+        hear(new RowChange.Added(claim("a", ADDRESS)));
+        hear(new RowChange.Updated(claim("a", ADDRESS), claim("a", ADDRESS, IpAddress.parse("10.0.0.3"))));
+        assertThat(known()).isEmpty();
+    }
+
+    @Test
+    void aWithdrawnRowDoesNotComeBackWithItsAllocation() {
+        hear(new RowChange.Added(claim("a", ADDRESS)));
+        hear(new RowChange.Removed(claim("a", ADDRESS), Cause.REMOVED));
+        advance(GRACE);
+        allocateTo("a");
+        assertThat(known()).isEmpty();
+        assertThat(reported).isEmpty();
+    }
+
+    @Test
+    void theRowOfAFailedNodeIsHeldOnlyWhileItIsAllocatedAndNotForgotten() {
+        hear(new RowChange.Added(claim("a", ADDRESS)));
+        hear(new RowChange.Removed(claim("a", ADDRESS), Cause.OWNER_FAILED));
+        allocateTo("a");
+        assertThat(known()).extracting(Claim::isHeld).containsExactly(true);
+
+        allocateTo("b");
+        assertThat(known()).isEmpty();
+
+        learn(filter.filter(List.of(new News.Forgot(EndpointRecord.TABLE, "a")), now));
+        allocateTo("a");
+        advance(GRACE);
+        assertThat(known()).isEmpty();
+        assertThat(reported).isEmpty();
+    }
+
+    @Test
+    void anEndpointStaysReachableButServesOnlyWhatItsNodeHasTasksOf() {
+        var endpoint = new EndpointRecord(VNI, 0, List.of(ADDRESS), ServiceRole.of("shop", 1), List.of("api"), "");
+        hear(new RowChange.Added(row("a", 1, endpoint)));
+
+        allocateTo("a");
+        assertThat(known().getFirst().endpoint().services()).isEmpty();
+        allocateTo("a", "api");
+        assertThat(known().getFirst().endpoint().services()).containsExactly("api");
+        allocateTo("a", "api", "shop");
+        assertThat(known().getFirst().endpoint()).isEqualTo(endpoint);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.managers;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,122 @@
+package io.dunlin.swarm.overlay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryManagers;
+import io.dunlin.cluster.manager.MemoryPart;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.cluster.state.TaskReport;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.addresses.IpamAddresses;
+import io.dunlin.node.managers.Allocations;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What one node lets the others announce in the ingress network, where every node has an endpoint. */
+class SwarmAllocationsTest {
+    private static final Vni VNI = new Vni(5000);
+
+    private final MemoryManagers managers =
+            new MemoryManagers(Host.of(Clock.systemUTC(), new SecureRandom()), IpamConfig.defaults(), 4789);
+    private MemoryPart observer;
+    private MemoryPart worker;
+    private IpAddress workersAddress;
+    private ServiceSpec web;
+
+    private MemoryPart join(String name, Role role) throws IOException {
+        return managers.join(name, new InetSocketAddress("198.18.0.1", 2377), role);
+    }
+
+    private void apply(Command command) throws IOException {
+        assertThat(observer.change(command)).isEqualTo(Outcome.DONE);
+    }
+
+    private Allocations allocations() {
+        return SwarmAllocations.of(observer.news());
+    }
+
+    @BeforeEach
+    void twoNodesAndAService() throws IOException {
+        observer = join("observer", Role.MANAGER);
+        worker = join("worker", Role.WORKER);
+        var _ = join("outsider", Role.WORKER);
+        apply(new Command.RaiseLevel(ClusterState.OF_TASKS));
+        apply(new Command.CreateNetwork(
+                NetworkEntry.of("n", "ingress").numbers(VNI.value(), List.of()).ingress()));
+        apply(new Command.CreateService(
+                ServiceSettings.entry("s", "n", ServiceSpec.named("Web").port(80))));
+        apply(new Command.Attach("n", observer.node(), "ingress-observer", List.of()));
+        apply(new Command.Attach("n", worker.node(), "ingress-worker", List.of()));
+        workersAddress = IpamAddresses.ip(worker.news()
+                .orElseThrow()
+                .view()
+                .endpoints()
+                .getFirst()
+                .addresses()
+                .getFirst());
+        web = ServiceSettings.spec(
+                observer.news().orElseThrow().view().services().getFirst());
+    }
+
+    @Test
+    void aNodeMayUseOnlyItsOwnAddresses() throws IOException {
+        assertThat(allocations().mayUse("worker", VNI, workersAddress)).isTrue();
+        assertThat(allocations().mayUse("outsider", VNI, workersAddress)).isFalse();
+        assertThat(allocations().mayUse("worker", VNI, web.vips().getFirst())).isFalse();
+
+        apply(new Command.RemoveNode(worker.node(), true));
+        assertThat(allocations().mayUse("worker", VNI, workersAddress)).isFalse();
+    }
+
+    @Test
+    void aNodeIsABackendFromTheAssignmentOfItsTaskUntilThatHasDrained() throws IOException {
+        assertThat(allocations().mayServe("worker", VNI, "WEB")).isFalse();
+
+        apply(new Command.PlanTasks(0, List.of(TaskEntry.of("t", "s", 1, worker.node(), "")), List.of()));
+        assertThat(allocations().mayServe("worker", VNI, "web")).isTrue();
+        assertThat(allocations().mayServe("outsider", VNI, "web")).isFalse();
+
+        apply(new Command.PlanTasks(1, List.of(), List.of("t")));
+        assertThat(allocations().mayServe("worker", VNI, "web")).isTrue();
+
+        apply(new Command.ReportTasks(worker.node(), List.of(new TaskReport("t", TaskPhase.ENDED, ""))));
+        assertThat(allocations().mayServe("worker", VNI, "web")).isFalse();
+    }
+
+    @Test
+    void aServiceOfTheManagersCanBeRepeatedButNotRedefined() {
+        assertThat(allocations().mayDefine("worker", VNI, web)).isTrue();
+        assertThat(allocations().mayDefine("worker", VNI, web.port(81))).isFalse();
+        assertThat(allocations()
+                        .mayDefine("worker", VNI, ServiceSpec.named("WEB").dnsRoundRobin()))
+                .isFalse();
+    }
+
+    @Test
+    void anotherServiceNeedsAMemberOfTheNetworkAndAFreeVirtualIp() {
+        ServiceSpec own = ServiceSpec.named("own");
+        assertThat(allocations().mayDefine("worker", VNI, own.vip("10.0.0.200")))
+                .isTrue();
+        assertThat(allocations().mayDefine("outsider", VNI, own.vip("10.0.0.200")))
+                .isFalse();
+        for (IpAddress taken : List.of(workersAddress, web.vips().getFirst())) {
+            assertThat(allocations().mayDefine("worker", VNI, own.vip(taken.toString())))
+                    .isFalse();
+        }
+    }
+}
