@@ -64,7 +64,12 @@ public final class ManagedSwarm implements Swarm {
 
     @Override
     public SwarmMember setRole(String node, SwarmRole role) throws IOException {
-        return nodes.setRole(node, role);
+        return nodes.setRole(node, role, false);
+    }
+
+    @Override
+    public SwarmMember setRole(String node, SwarmRole role, boolean isForced) throws IOException {
+        return nodes.setRole(node, role, isForced);
     }
 
     @Override
