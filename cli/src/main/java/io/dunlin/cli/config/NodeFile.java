@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class NodeFile {
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /** A century. Longer times overflow where they are counted in nanoseconds. */
+    private static final Duration MAX_DURATION = Duration.ofDays(36_500);
+
     private final String file;
     private final Function<String, IpAddress> interfaces;
     private final NamedFiles files;
@@ -236,7 +239,12 @@ public final class NodeFile {
      */
     public static Duration duration(String text) {
         try {
-            return Duration.parse("PT" + text);
+            Duration time = Duration.parse("PT" + text);
+            if (time.compareTo(MAX_DURATION) > 0 || time.compareTo(MAX_DURATION.negated()) < 0) {
+                throw new IllegalArgumentException(
+                        "\"" + text + "\" is out of range: the maximum is " + MAX_DURATION.toHours() + "h");
+            }
+            return time;
         } catch (DateTimeParseException e) {
             throw new IllegalArgumentException(
                     "\"" + text + "\" is no time: allowed are hours, minutes and seconds like 12h or 1h30m", e);

@@ -1,11 +1,15 @@
 package io.dunlin.cli.control;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.cli.outcome.OneLine;
+import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.local.LineChannel;
+import io.dunlin.node.local.LineTooLongException;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
 import io.dunlin.node.local.SocketTakenException;
@@ -30,11 +34,31 @@ import org.jspecify.annotations.Nullable;
  * anything else                   → {"error":"…"}
  * }</pre>
  *
- * <p>The same by HTTP: {@link HttpSpeech}.
+ * <p>The same by HTTP: {@link HttpSpeech}. Every failure is answered with an error line. A connection passes these stages:
+ *
+ * <ol>
+ *   <li>It waits in the kernel's backlog until fewer than {@link #MOST_CONNECTIONS} are being served.
+ *   <li>Its request is read. A client that stalls here gives way to waiting ones.
+ *   <li>It waits for a place in its {@link Lane}. Queries have their own, so that {@code status} answers while changes wait for a quorum.
+ *   <li>The request is executed and answered.
+ * </ol>
  */
 public final class ControlServer implements AutoCloseable {
     static final int LONGEST_REQUEST = 1 << 16;
-    static final int MOST_CONNECTIONS = 16;
+
+    /** Each holds at most one request and its headers while it waits. */
+    static final int MOST_CONNECTIONS = 128;
+
+    /** Few, because the answer to a query can have megabytes. */
+    static final int MAX_QUERIES = 8;
+
+    static final int MAX_CHANGES = 32;
+
+    /** A stream may never end, so a further one is refused rather than queued. */
+    static final int MAX_STREAMS = 32;
+
+    private static final String TOO_LARGE = "the request is too large: the maximum is " + LONGEST_REQUEST
+            + " bytes. Pass large settings to tasks in files or secrets";
 
     /** For the request to arrive, and for each line of the answer to be taken. */
     static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -42,6 +66,10 @@ public final class ControlServer implements AutoCloseable {
     private static final SocketFile.Purpose PURPOSE = new SocketFile.Purpose(
             "control socket", "\"control\" in the node's file, or XDG_RUNTIME_DIR", "another name or \"control\" path");
 
+    private final Lane queries = new Lane(MAX_QUERIES);
+    private final Lane changes = new Lane(MAX_CHANGES);
+    private final Lane streams = new Lane(MAX_STREAMS);
+    private final ErrorLog errors = new ErrorLog("control socket");
     private volatile Map<String, Request> requests = Map.of();
     private volatile String idle = "";
     private @Nullable LocalServer server;
@@ -108,57 +136,58 @@ public final class ControlServer implements AutoCloseable {
         return sent.getFirst();
     }
 
+    /** Returns the internal errors that requests have met repeatedly and recently, one line each. */
+    List<String> troubles() {
+        return errors.current().entrySet().stream()
+                .map(error -> error.getKey() + ": " + error.getValue())
+                .toList();
+    }
+
     private void serve(LocalServer server, SocketChannel connection) throws IOException {
         try (var lines = new LineChannel(connection, LONGEST_REQUEST)) {
-            Optional<String> request;
+            var client = new Connected(server, connection, lines);
+            String name = "reading a control request";
             try {
-                request = server.within(connection, lines::read);
-            } catch (IOException e) {
-                if (connection.isOpen()) {
-                    String reason = e.getMessage() == null ? "unreadable request" : e.getMessage();
-                    server.within(connection, () -> write(lines, error(reason)));
+                Optional<JsonNode> request = client.read();
+                if (request.isPresent()) {
+                    Request asked = requests.get(request.get().path("ask").asText());
+                    if (asked == null) {
+                        client.refuse(Speech.Status.UNKNOWN, idle.isEmpty() ? "a request is " + forms() : idle);
+                        return;
+                    }
+                    name = "control request " + asked.name();
+                    dispatch(client, asked, request.get());
                 }
-                return;
-            }
-            if (request.isPresent()) {
-                answer(server, connection, lines, request.get());
+            } catch (BadInput | IllegalArgumentException e) {
+                client.refuse(Speech.Status.REFUSED, OneLine.of(e));
+            } catch (IOException e) {
+                client.refuse(Speech.Status.FAILED, OneLine.of(e)); // fails in turn if the client is gone
+            } catch (RuntimeException | VirtualMachineError e) {
+                errors.record(name, e);
+                client.refuse(Speech.Status.FAILED, "internal error (see the node's log): " + OneLine.of(e.toString()));
             }
         }
     }
 
-    private void answer(LocalServer server, SocketChannel connection, LineChannel lines, String line)
-            throws IOException {
-        var client = new Connected(server, connection, lines, Speech.of(line));
-        JsonNode request;
-        try {
-            request = server.within(connection, () -> client.speech.request(line, lines));
-        } catch (JacksonException e) {
-            client.refuse(Speech.Status.REFUSED, "not JSON: " + e.getOriginalMessage());
-            return;
-        } catch (BadInput e) {
-            client.refuse(Speech.Status.REFUSED, String.valueOf(e.getMessage()));
-            return;
-        }
-        var asked = requests.get(request.path("ask").asText());
-        if (asked == null) {
-            client.refuse(Speech.Status.UNKNOWN, idle.isEmpty() ? "a request is " + forms() : idle);
-            return;
-        }
+    private void dispatch(Connected client, Request asked, JsonNode request) throws IOException {
         if (!asked.isQuestion() && !client.speech.mayChange()) {
-            client.refuse(Speech.Status.REFUSED, asked.name() + " may change something: ask with POST");
+            throw new BadInput(asked.name() + " may change something: ask with POST");
+        }
+        Lane lane = asked.isStream() ? streams : asked.isQuestion() ? queries : changes;
+        if (!asked.isStream()) {
+            lane.enter(client.server, client.connection);
+        } else if (!lane.tryEnter(client.connection)) {
+            client.refuse(
+                    Speech.Status.BUSY,
+                    MAX_STREAMS + " commands such as trace and forward are running already: stop one of them");
             return;
         }
-        Request.Answer answer;
         try {
-            answer = asked.answer(request);
-        } catch (BadInput e) {
-            client.refuse(Speech.Status.REFUSED, String.valueOf(e.getMessage()));
-            return;
-        } catch (IOException e) {
-            client.refuse(Speech.Status.FAILED, String.valueOf(e.getMessage()));
-            return;
+            // The node may have been replaced while the request waited.
+            requests.getOrDefault(asked.name(), asked).answer(request).sendTo(client);
+        } finally {
+            lane.leave(client.connection);
         }
-        answer.sendTo(client);
     }
 
     private String forms() {
@@ -171,14 +200,43 @@ public final class ControlServer implements AutoCloseable {
         private final LocalServer server;
         private final SocketChannel connection;
         private final LineChannel lines;
-        private final Speech speech;
+        private Speech speech = Speech.LINES;
         private boolean hasBegun;
 
-        Connected(LocalServer server, SocketChannel connection, LineChannel lines, Speech speech) {
+        Connected(LocalServer server, SocketChannel connection, LineChannel lines) {
             this.server = server;
             this.connection = connection;
             this.lines = lines;
-            this.speech = speech;
+        }
+
+        /** Returns the request; empty if the client sent none, or one that has been refused for its size. */
+        Optional<JsonNode> read() throws IOException {
+            try {
+                Optional<String> first = server.within(connection, lines::read);
+                if (first.isEmpty()) {
+                    return Optional.empty();
+                }
+                speech = Speech.of(first.get());
+                return Optional.of(server.within(connection, () -> speech.request(first.get(), lines)));
+            } catch (JacksonException e) {
+                throw new BadInput("not JSON: " + describe(e), e);
+            } catch (LineTooLongException e) {
+                refuse(Speech.Status.REFUSED, TOO_LARGE);
+                connection.shutdownOutput();
+                return server.within(connection, () -> {
+                    lines.drain();
+                    return Optional.empty();
+                });
+            }
+        }
+
+        /** The parser's own message quotes the text that it stopped at, which may be a password. */
+        private static String describe(JacksonException failure) {
+            String message = String.valueOf(failure.getOriginalMessage());
+            JsonLocation at = failure.getLocation();
+            return at == null || message.startsWith("Duplicate field")
+                    ? message
+                    : "syntax error near line " + at.getLineNr() + ", column " + at.getColumnNr();
         }
 
         @Override

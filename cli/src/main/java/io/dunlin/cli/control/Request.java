@@ -17,6 +17,11 @@ public interface Request {
         return false;
     }
 
+    /** Whether the answer continues for as long as the client stays connected. Such requests have a limit of their own, so that they cannot crowd out others. */
+    default boolean isStream() {
+        return false;
+    }
+
     /**
      * Reads the fields of {@code request} and does what it asks for.
      *

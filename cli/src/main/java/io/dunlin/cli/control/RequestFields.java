@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * would be passed over the node would do something else than it was told.
  */
 public final class RequestFields {
+    /** Fields whose values may be passwords, and are therefore never repeated in a message. */
+    private static final Set<String> CONFIDENTIAL = Set.of("environment", "arguments", "program", "token", "data");
+
     private final JsonNode request;
 
     /**
@@ -24,7 +28,7 @@ public final class RequestFields {
     public RequestFields(JsonNode request, String... allowed) {
         this.request = request;
         if (!request.isObject()) {
-            throw new BadInput(request + " is no JSON object");
+            throw new BadInput(shown(request) + " is no JSON object");
         }
         var known = List.of(allowed);
         request.fieldNames().forEachRemaining(field -> {
@@ -32,6 +36,20 @@ public final class RequestFields {
                 throw new BadInput("\"" + field + "\": allowed here are " + String.join(", ", known));
             }
         });
+    }
+
+    /** Abbreviates a value that may contain a confidential one. */
+    private static String shown(JsonNode value) {
+        if (value.isObject() && !value.isEmpty()) {
+            return "{…}";
+        }
+        boolean hasText = value.valueStream().anyMatch(each -> each.isTextual() || each.isContainerNode());
+        return hasText ? "[…]" : value.toString();
+    }
+
+    private static BadInput mismatch(String field, JsonNode value, String expected) {
+        return new BadInput(
+                "\"" + field + "\"" + (CONFIDENTIAL.contains(field) ? "" : " " + shown(value)) + ": " + expected);
     }
 
     /** Whether a field is there, be it with an empty list. */
@@ -58,7 +76,7 @@ public final class RequestFields {
             return null;
         }
         if (!value.isTextual()) {
-            throw new BadInput("\"" + field + "\" " + value + ": allowed is a text");
+            throw mismatch(field, value, "allowed is a text");
         }
         return value.textValue();
     }
@@ -83,7 +101,7 @@ public final class RequestFields {
         if (value != null) {
             boolean isList = value.isArray() && value.valueStream().allMatch(JsonNode::isTextual);
             if (!isList) {
-                throw new BadInput("\"" + field + "\" " + value + ": allowed is a list of texts");
+                throw mismatch(field, value, "allowed is a list of texts");
             }
             value.forEach(each -> texts.add(each.textValue()));
         }
@@ -96,7 +114,7 @@ public final class RequestFields {
         JsonNode value = get(field);
         if (value != null) {
             if (!value.isObject() || !value.valueStream().allMatch(JsonNode::isTextual)) {
-                throw new BadInput("\"" + field + "\" " + value + ": allowed is an object of texts");
+                throw mismatch(field, value, "allowed is an object of texts");
             }
             value.properties()
                     .forEach(each -> texts.put(each.getKey(), each.getValue().textValue()));
@@ -108,7 +126,7 @@ public final class RequestFields {
     public boolean yesOrNo(String field) {
         JsonNode value = get(field);
         if (value != null && !value.isBoolean()) {
-            throw new BadInput("\"" + field + "\" " + value + ": allowed are true and false");
+            throw mismatch(field, value, "allowed are true and false");
         }
         return value != null && value.booleanValue();
     }
@@ -116,7 +134,7 @@ public final class RequestFields {
     public @Nullable Integer whole(String field) {
         JsonNode value = get(field);
         if (value != null && !(value.isIntegralNumber() && value.canConvertToInt())) {
-            throw new BadInput("\"" + field + "\" " + value + ": allowed is a whole number");
+            throw mismatch(field, value, "allowed is a whole number");
         }
         return value == null ? null : value.intValue();
     }
@@ -124,7 +142,7 @@ public final class RequestFields {
     public @Nullable Duration millis(String field) {
         JsonNode value = get(field);
         if (value != null && !(value.isIntegralNumber() && value.canConvertToLong())) {
-            throw new BadInput("\"" + field + "\" " + value + ": allowed is a whole number of milliseconds");
+            throw mismatch(field, value, "allowed is a whole number of milliseconds");
         }
         return value == null ? null : Duration.ofMillis(value.longValue());
     }

@@ -22,7 +22,8 @@ interface Speech {
         DONE(200, "OK"),
         REFUSED(400, "Bad Request"),
         UNKNOWN(404, "Not Found"),
-        FAILED(500, "Internal Server Error");
+        FAILED(500, "Internal Server Error"),
+        BUSY(503, "Service Unavailable");
 
         private final int code;
         private final String text;

@@ -30,6 +30,11 @@ public record TaskChange(RequestFields fields) {
     public static final String ROLLBACK = "rollback";
 
     private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([kmgt]?)(?:i?b)?");
+    private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
+
+    /** A variable's name followed by something other than "=". Anything less clear may be a bare value. */
+    private static final Pattern MISTYPED_VARIABLE = Pattern.compile("([A-Z][A-Z0-9_]*)[: ].*", Pattern.DOTALL);
+
     private static final Map<String, Integer> SHIFTS = Map.of("", 0, "k", 10, "m", 20, "g", 30, "t", 40);
 
     /** A service's tasks with the change. */
@@ -133,10 +138,15 @@ public record TaskChange(RequestFields fields) {
         for (String name : fields.texts("withoutEnvironment")) {
             spec = spec.noEnvironment(name);
         }
-        for (String variable : fields.texts("environment")) {
+        List<String> variables = fields.texts("environment");
+        for (int i = 0; i < variables.size(); i++) {
+            String variable = variables.get(i);
             int equals = variable.indexOf('=');
-            if (equals < 0) {
-                throw new BadInput("variable \"" + variable + "\": allowed is NAME=VALUE");
+            Matcher mistyped = MISTYPED_VARIABLE.matcher(equals < 0 ? variable : variable.substring(0, equals));
+            if (equals < 0 || mistyped.matches()) { // a value in Base64 may end with "="
+                throw new BadInput(
+                        "environment variable " + (mistyped.matches() ? mistyped.group(1) : "number " + (i + 1))
+                                + " has no \"=\" after its name: expected NAME=VALUE");
             }
             spec = spec.environment(variable.substring(0, equals), variable.substring(equals + 1));
         }
@@ -195,6 +205,9 @@ public record TaskChange(RequestFields fields) {
                     isImage
                             ? "the service runs an image: it cannot run a program instead, make another service for that"
                             : "the service runs a program: it cannot run an image instead, make another service for that");
+        }
+        if (!isImage && fields.has("program") && program.isEmpty()) {
+            throw new BadInput("the program is empty: give the one that the tasks are to run");
         }
         var command = new ArrayList<>(program.isEmpty() ? before.command() : program);
         if (image != null) {
@@ -257,11 +270,10 @@ public record TaskChange(RequestFields fields) {
     }
 
     private static double processors(String text) {
-        try {
-            return Double.parseDouble(text);
-        } catch (NumberFormatException e) {
-            throw new BadInput("\"" + text + "\" processors: allowed is a number like 0.5 or 2", e);
+        if (!NUMBER.matcher(text.strip()).matches()) { // the JDK would also read Infinity, 0x1p3 and 2d
+            throw new BadInput("\"" + text + "\" processors: allowed is a number like 0.5 or 2");
         }
+        return Double.parseDouble(text);
     }
 
     /** Reads 512k, 64M, 64MB, 1.5g or a number of bytes. */

@@ -27,6 +27,11 @@ record SwarmAnswers(Request asked) implements Request {
     }
 
     @Override
+    public boolean isStream() {
+        return asked.isStream();
+    }
+
+    @Override
     public Answer answer(JsonNode request) throws IOException {
         try {
             return asked.answer(request);

@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
 /** The control socket of a running node, and those who mean it no good. */
@@ -116,7 +115,7 @@ class ControlServerTest extends NodeUnderControl {
     @Test
     void refusesALineThatIsTooLong() {
         assertThat(ask("x".repeat(ControlServer.LONGEST_REQUEST)))
-                .isEqualTo("{\"error\":\"line longer than 65536 bytes\"}\n");
+                .startsWith("{\"error\":\"the request is too large: the maximum is 65536 bytes");
     }
 
     @Test
@@ -134,23 +133,6 @@ class ControlServerTest extends NodeUnderControl {
         try (var _ = ControlServer.start(requests(node, false), other, Duration.ofMillis(50));
                 var channel = SocketChannel.open(UnixDomainSocketAddress.of(other))) {
             assertThat(everything(channel)).isEmpty();
-        }
-    }
-
-    @Test
-    void servesNoMoreThanItsNumberAtOnce() throws IOException {
-        var held = new ArrayList<SocketChannel>();
-        try {
-            for (int i = 0; i < ControlServer.MOST_CONNECTIONS; i++) {
-                held.add(SocketChannel.open(UnixDomainSocketAddress.of(path)));
-            }
-            try (var oneMore = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
-                assertThat(everything(oneMore)).isEmpty();
-            }
-        } finally {
-            for (var channel : held) {
-                channel.close();
-            }
         }
     }
 

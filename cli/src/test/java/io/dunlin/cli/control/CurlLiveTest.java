@@ -60,7 +60,7 @@ class CurlLiveTest extends NodeUnderControl {
                 .endsWith("400");
         assertThat(curl("/v1/create-network", "-d", "{")).contains("not JSON").endsWith("400");
         assertThat(curl("/v1/create-network", "-d", " ".repeat(70_000)))
-                .contains("allowed are 65536")
+                .contains("the request is too large")
                 .endsWith("400");
         assertThat(curl("/v1/status", "-X", "DELETE")).contains("allowed are GET and POST");
     }

@@ -55,7 +55,13 @@ class TaskChangeTest {
             'image':'a','program':['b']               | either an image or a program
             'program':['b'],'mounts':['/a:/b']        | leave out the mount /a:/b
             'image':'a','mounts':['a:/b']             | mount "a:/b": allowed is
-            'image':'a','environment':['A']           | variable "A": allowed is NAME=VALUE
+            'image':'a','environment':['A']           | variable number 1 has no "="
+            'image':'a','environment':['KEY:hunter2'] | variable KEY has no "="
+            'image':'a','environment':['KEY hunter2=']| variable KEY has no "="
+            'image':'a','environment':{'A':'hunter2'} | "environment": allowed is a list
+            'image':'a','environment':'A=hunter2'     | "environment": allowed is a list
+            'image':'a','cpus':'Infinity'             | "Infinity" processors
+            'image':'a','pause':'2562047788015215h'   | out of range
             'image':'a','memory':'64X'                | memory "64X": allowed is
             'image':'a','cpus':'two'                  | "two" processors: allowed is
             'image':'a','restart':'always'            | restart condition "always": allowed are
@@ -68,7 +74,8 @@ class TaskChangeTest {
     void refusesWhatCannotBe(String tasks, String reason) {
         assertThatThrownBy(() -> change(tasks).create())
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining(reason);
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("hunter2");
     }
 
     @Test

@@ -82,7 +82,8 @@ public record HttpRequest(String method, String target, Map<String, String> head
         int bytes = Integer.parseInt(length);
         if (bytes > longestBody) {
             lines.skip(bytes);
-            throw new IllegalArgumentException("a body of " + bytes + " bytes: allowed are " + longestBody);
+            throw new IllegalArgumentException(
+                    "the request is too large: its body has " + bytes + " bytes, and the maximum is " + longestBody);
         }
         return bytes;
     }

@@ -8,18 +8,25 @@ import java.util.Optional;
 
 /** Lines of UTF-8 text over a socket, each no longer than the reader allows. Used by one reader and one writer at a time. */
 public final class LineChannel implements AutoCloseable {
+    /** The buffer grows from this size, so that an idle connection costs little. */
+    private static final int INITIAL_CAPACITY = 4096;
+
     private final SocketChannel channel;
-    private final ByteBuffer received;
+    private final int longestLine;
+    private ByteBuffer received;
 
     public LineChannel(SocketChannel channel, int longestLine) {
         this.channel = channel;
-        this.received = ByteBuffer.allocate(longestLine).limit(0);
+        this.longestLine = longestLine;
+        this.received =
+                ByteBuffer.allocate(Math.min(longestLine, INITIAL_CAPACITY)).limit(0);
     }
 
     /**
      * The next line without its end; empty when the other side is done.
      *
-     * @throws IOException the line is too long, or the connection ended inside it
+     * @throws LineTooLongException if the line exceeds the limit
+     * @throws IOException if the connection ended inside it
      */
     public Optional<String> read() throws IOException {
         for (int scanned = 0; ; ) {
@@ -32,19 +39,36 @@ public final class LineChannel implements AutoCloseable {
                 }
             }
             scanned = received.remaining();
-            if (scanned == received.capacity()) {
-                throw new IOException("line longer than " + received.capacity() + " bytes");
-            }
-            received.compact();
-            int count = channel.read(received);
-            received.flip();
-            if (count < 0) {
+            if (!receive()) {
                 if (received.hasRemaining()) {
                     throw new IOException("connection ended inside a line");
                 }
                 return Optional.empty();
             }
         }
+    }
+
+    /** Appends to what is unread. Returns false at the end of the stream. */
+    private boolean receive() throws IOException {
+        if (received.remaining() == longestLine) {
+            throw new LineTooLongException(longestLine);
+        }
+        if (received.remaining() == received.capacity()) {
+            received = ByteBuffer.allocate((int) Math.min(longestLine, 2L * received.capacity()))
+                    .put(received);
+        } else {
+            received.compact();
+        }
+        int count = channel.read(received);
+        received.flip();
+        return count >= 0;
+    }
+
+    /** Discards everything until the other side is done. Closing a connection with unread bytes would fail the write of a client that is still sending. */
+    public void drain() throws IOException {
+        do {
+            received.limit(0);
+        } while (receive());
     }
 
     /**
@@ -54,10 +78,7 @@ public final class LineChannel implements AutoCloseable {
      */
     public String read(int bytes) throws IOException {
         while (received.remaining() < bytes) {
-            received.compact();
-            int count = channel.read(received);
-            received.flip();
-            if (count < 0) {
+            if (!receive()) {
                 throw new IOException("connection ended inside a request");
             }
         }

@@ -11,32 +11,36 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
- * Listens on a Unix socket, or on a TCP port. Accepts on one platform thread and serves each connection on a virtual one. Whoever connects can neither hold the node up nor fill its
- * memory: connections are few, and each {@linkplain #within step} has its time.
+ * Listens on a Unix socket, or on a TCP port. Accepts on one platform thread and serves each connection on a virtual one.
+ *
+ * <p>The number of connections being served is limited, which bounds their memory. Further ones queue in the kernel's backlog. Idle or slow clients
+ * cannot keep them there: each {@linkplain #within step} has a timeout, and at the limit a connection that has waited a second for its client gives
+ * way to a new one.
  */
 public final class LocalServer implements AutoCloseable {
     private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
+
+    /** A client that is slower than this in one step is stalled. A healthy one on a busy host is not. */
+    private static final Duration STALLED = Duration.ofSeconds(1);
+
+    /** Linux caps it at net.core.somaxconn. Beyond it, a non-blocking connect(2) to a Unix socket fails with EAGAIN. */
+    private static final int BACKLOG = 4096;
 
     private final String name;
     private final Closeable address;
     private final ServerSocketChannel listener;
     private final Duration patience;
     private final Service service;
-    private final Set<SocketChannel> connections = ConcurrentHashMap.newKeySet();
-    private final Semaphore free;
-    private final ScheduledExecutorService limits;
+    private final Connections connections;
+    private final ScheduledThreadPoolExecutor limits;
 
     /** Speaks with whoever is connected. The connection is closed afterwards. */
     @FunctionalInterface
@@ -60,11 +64,12 @@ public final class LocalServer implements AutoCloseable {
         this.name = name;
         this.address = address;
         this.listener = listener;
-        this.free = new Semaphore(mostConnections);
+        this.connections = new Connections(mostConnections);
         this.patience = patience;
         this.service = service;
-        this.limits = Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().daemon().name(name + "-limits").factory());
+        this.limits = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name(name + "-limits").factory());
+        limits.setRemoveOnCancelPolicy(true);
     }
 
     /**
@@ -72,7 +77,7 @@ public final class LocalServer implements AutoCloseable {
      *
      * @param name of its threads
      * @param random as of {@link SocketFile#bind}
-     * @param mostConnections at a time. Further ones are closed
+     * @param mostConnections at a time. Further ones wait
      * @param patience with each step of a connection
      * @throws SocketTakenException as {@link SocketFile#bind}
      */
@@ -88,7 +93,7 @@ public final class LocalServer implements AutoCloseable {
         var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             var file = SocketFile.bind(
-                    path, purpose, random, temporary -> listener.bind(UnixDomainSocketAddress.of(temporary)));
+                    path, purpose, random, temporary -> listener.bind(UnixDomainSocketAddress.of(temporary), BACKLOG));
             var server = new LocalServer(name, file::close, listener, mostConnections, patience, service);
             Thread.ofPlatform().daemon().name(name).start(server::accept);
             return server;
@@ -103,7 +108,7 @@ public final class LocalServer implements AutoCloseable {
      *
      * @param name of its threads
      * @param listen port 0: any that is free
-     * @param mostConnections at a time. Further ones are closed
+     * @param mostConnections at a time. Further ones wait
      * @param patience with each step of a connection
      */
     public static LocalServer start(
@@ -112,7 +117,7 @@ public final class LocalServer implements AutoCloseable {
         var listener = ServerSocketChannel.open();
         try {
             listener.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            listener.bind(listen);
+            listener.bind(listen, BACKLOG);
         } catch (IOException | RuntimeException e) {
             listener.close();
             throw e;
@@ -130,18 +135,29 @@ public final class LocalServer implements AutoCloseable {
     private void accept() {
         while (listener.isOpen()) {
             try {
-                var connection = listener.accept();
-                if (free.tryAcquire()) {
-                    connections.add(connection);
-                    Thread.ofVirtual().name(name + "-connection").start(() -> serve(connection));
-                } else {
-                    connection.close();
-                }
+                admit(listener.accept());
+            } catch (InterruptedException e) {
+                return;
             } catch (IOException | OutOfMemoryError e) {
                 if (listener.isOpen()) {
                     LockSupport.parkNanos(AFTER_FAILURE.toNanos()); // out of descriptors or memory, most likely: they
                     // come back, and turning at full speed helps nobody
                 }
+            }
+        }
+    }
+
+    private void admit(SocketChannel connection) throws IOException, InterruptedException {
+        boolean isServed = false;
+        try {
+            if (connections.admit(connection)) {
+                Thread.ofVirtual().name(name + "-connection").start(() -> serve(connection));
+                isServed = true;
+            }
+        } finally {
+            if (!isServed) {
+                connections.remove(connection);
+                connection.close();
             }
         }
     }
@@ -153,14 +169,16 @@ public final class LocalServer implements AutoCloseable {
             // The client went away or took too long. Nobody is left to be told, and the node goes on.
         } finally {
             connections.remove(connection);
-            free.release();
         }
     }
 
     /** Runs a blocking step; a connection that holds it up beyond our patience is closed, which ends the step. */
     public <T> T within(SocketChannel connection, Step<T> step) throws IOException {
+        Connections.Wait wait = connections.beginWait(connection);
+        ScheduledFuture<?> stall;
         ScheduledFuture<?> limit;
         try {
+            stall = limits.schedule(wait::stall, STALLED.toMillis(), TimeUnit.MILLISECONDS);
             limit = limits.schedule(
                     () -> {
                         connection.close();
@@ -174,7 +192,16 @@ public final class LocalServer implements AutoCloseable {
         try {
             return step.run();
         } finally {
+            wait.end();
+            stall.cancel(false);
             limit.cancel(false);
+        }
+    }
+
+    /** Closes a connection if its client has held up the current step for a second. For a service whose other clients wait for that one. */
+    public void closeIfStalled(SocketChannel connection) throws IOException {
+        if (connections.isStalled(connection)) {
+            connection.close();
         }
     }
 
@@ -184,8 +211,6 @@ public final class LocalServer implements AutoCloseable {
         address.close();
         listener.close();
         limits.shutdownNow();
-        for (var connection : connections) {
-            connection.close();
-        }
+        connections.close();
     }
 }

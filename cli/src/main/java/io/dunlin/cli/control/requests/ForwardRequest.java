@@ -45,6 +45,11 @@ public final class ForwardRequest implements Request {
     }
 
     @Override
+    public boolean isStream() {
+        return true;
+    }
+
+    @Override
     public Answer answer(JsonNode request) throws IOException {
         var fields = new RequestFields(request, "ask", "network", "listen", "to", "udp");
         var wanted = ForwardingSpec.parse(fields.text("listen"), fields.text("to"), fields.yesOrNo("udp"));

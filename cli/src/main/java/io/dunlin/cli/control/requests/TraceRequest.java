@@ -23,6 +23,11 @@ record TraceRequest(OverlayNode node) implements Request {
     }
 
     @Override
+    public boolean isStream() {
+        return true;
+    }
+
+    @Override
     public Answer answer(JsonNode request) {
         int packets = request.path("packets").asInt(0);
         if (packets < 1 || packets > MOST_PACKETS) {
