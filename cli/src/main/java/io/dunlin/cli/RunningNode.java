@@ -11,6 +11,7 @@ import io.dunlin.cli.upkeep.KeptNetworks;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.swarm.overlay.Troubles;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -126,6 +127,7 @@ final class RunningNode implements AutoCloseable {
         reload.networks().start();
         Belonging.Care care = belonging.attend(node, reload.networks(), plan, steps);
         parts.push(care::close);
+        node.health().include(() -> Troubles.asProblems(care.troubles()));
         var requests = new ArrayList<>(Requests.of(node, reload, mayReveal));
         requests.addAll(care.requests());
         at("", () -> {

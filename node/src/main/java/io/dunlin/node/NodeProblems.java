@@ -2,6 +2,7 @@ package io.dunlin.node;
 
 import io.dunlin.lb.Backend;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.tcp.BufferBudget;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,7 +18,8 @@ import java.util.function.Supplier;
  * @param isRemoved tells whether a swarm has removed a node. Gossip remembers such a node as failed for an hour
  * @param wallClock milliseconds since 1970
  */
-record NodeProblems(OverlayNode node, ErrorLog errors, Predicate<String> isRemoved, LongSupplier wallClock)
+record NodeProblems(
+        OverlayNode node, ErrorLog errors, BufferBudget buffers, Predicate<String> isRemoved, LongSupplier wallClock)
         implements Supplier<List<Problem>> {
     /** A key rotation normally takes seconds. */
     private static final Duration ROTATION_OVERDUE = Duration.ofMinutes(1);
@@ -39,6 +41,13 @@ record NodeProblems(OverlayNode node, ErrorLog errors, Predicate<String> isRemov
                     new Problem(Problem.WAITING, "this node", "waiting for " + String.join(", and for ", awaited)));
         }
         node.keys().flatMap(this::ofKeys).ifPresent(problems::add);
+        if (buffers.isFull()) {
+            problems.add(new Problem(
+                    Problem.ERROR,
+                    "TCP memory",
+                    "all " + (buffers.limit() >> 20)
+                            + " MB are in use, so new connections are refused: give the JVM a larger heap (-Xmx)"));
+        }
         errors.current().forEach((what, why) -> problems.add(new Problem(Problem.ERROR, what, why)));
         return problems;
     }

@@ -152,6 +152,7 @@ public final class OverlayNode implements AutoCloseable {
             report.include(new NodeProblems(
                     this,
                     context.errors(),
+                    context.bufferBudget(),
                     managers == null ? _ -> false : managers::isRemoved,
                     System::currentTimeMillis));
             cluster.start(this::learn);

@@ -7,6 +7,7 @@ import io.dunlin.swarm.health.SwarmProblems;
 import io.dunlin.swarm.overlay.ServiceKeeper;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmServices;
+import io.dunlin.swarm.overlay.Troubles;
 import io.dunlin.swarm.tasks.HostRoom;
 import io.dunlin.swarm.tasks.JoinedNetworks;
 import io.dunlin.swarm.tasks.TaskKeeper;
@@ -51,6 +52,9 @@ final class OverlayPart implements Closeable {
         this.tasks = new TaskKeeper(part, host, runners, HostRoom.get(), joined, lines);
         this.leader = new TaskLeader(part, host, node, lines);
         this.end = end;
+        node.health().include(() -> Troubles.asProblems(services.troubles()));
+        node.health().include(() -> Troubles.asProblems(tasks.troubles()));
+        node.health().include(() -> Troubles.asProblems(leader.troubles()));
         node.health().include(new SwarmProblems(part, host, node));
     }
 

@@ -62,6 +62,11 @@ public record DockerDaemon(Path directory) implements Companion {
         }
 
         @Override
+        public List<String> troubles() {
+            return plugin.troubles();
+        }
+
+        @Override
         public void close() {
             plugin.close();
         }

@@ -53,6 +53,12 @@ record Accompanied(Belonging belonging, Companion companion) implements Belongin
         }
 
         @Override
+        public List<String> troubles() {
+            return Stream.concat(first.troubles().stream(), second.troubles().stream())
+                    .toList();
+        }
+
+        @Override
         public void close() {
             second.close();
             first.close();

@@ -67,6 +67,11 @@ public interface Belonging {
             return Participation.AS_TOLD;
         }
 
+        /** Returns one line for each lasting failure, in the form "activity: reason", for the node's health report. */
+        default List<String> troubles() {
+            return List.of();
+        }
+
         @Override
         default void close() {}
     }

@@ -131,6 +131,16 @@ record SwarmNode(Membership membership, Host host, SwarmPlace place, SwarmGossip
             }
 
             @Override
+            public List<String> troubles() {
+                return Stream.of(
+                                services.troubles(),
+                                tasked.keeper().troubles(),
+                                tasked.leader().troubles())
+                        .flatMap(List::stream)
+                        .toList();
+            }
+
+            @Override
             public void close() {
                 tasked.close();
                 late.close();

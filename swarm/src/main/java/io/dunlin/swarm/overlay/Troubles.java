@@ -1,5 +1,6 @@
 package io.dunlin.swarm.overlay;
 
+import io.dunlin.node.Problem;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -35,6 +36,14 @@ public final class Troubles {
         }
         StackTraceElement[] trace = failure.getStackTrace();
         return failure + (trace.length == 0 ? "" : " at " + trace[0]);
+    }
+
+    /** Converts lines of the form "activity: reason" to entries of a node's health report. */
+    public static List<Problem> asProblems(List<String> lines) {
+        return lines.stream()
+                .map(line -> line.split(": ", 2))
+                .map(parts -> new Problem(Problem.ERROR, parts[0], parts.length == 2 ? parts[1] : "see the log"))
+                .toList();
     }
 
     /**
