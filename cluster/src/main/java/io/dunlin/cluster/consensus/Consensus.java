@@ -1,23 +1,15 @@
 package io.dunlin.cluster.consensus;
 
 import io.dunlin.cluster.bytes.MalformedBytes;
-import io.dunlin.cluster.consensus.Entries.NewTerm;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
-import io.dunlin.cluster.state.Views;
-import io.microraft.Ordered;
-import io.microraft.RaftConfig;
-import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
-import io.microraft.RaftNodeStatus;
 import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.lifecycle.RaftNodeLifecycleAware;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
-import io.microraft.persistence.RestoredRaftState;
-import io.microraft.statemachine.StateMachine;
-import io.microraft.transport.Transport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Clock;
@@ -31,39 +23,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * A manager's part in deciding. All managers apply the same requests in the same order, and a request is answered once most of them have it on their disks. Any thread may ask;
- * {@link #state()} belongs to the executor's.
+ * {@link #state()} belongs to the executor's. After a failure, such as a full disk, the {@link Supervisor} restarts it.
  */
 public final class Consensus {
-    /**
-     * Requests that are under way. MicroRaft's log of open entries has room for more, as one that is full when a leader dies never gets another.
-     */
-    private static final int MOST_OPEN = 4000;
-
-    private static final int MOST_OPEN_ENTRIES = 5000;
-    private static final int ENTRIES_TO_SNAPSHOT = 10_000;
-
     /** Managers hear their leader each second, and each other as often where there is none. */
     private static final Duration SILENCE = Duration.ofSeconds(5);
 
     private final Seat seat;
-    private final RaftNode node;
-    private final Machine machine;
-
-    /** The index of the last entry that was on the disk when it started. */
-    private final long had;
-
+    private final InternalErrors errors;
+    private final ReplicatedState machine;
+    private final Supervisor supervisor;
     private final Clock clock;
     private final RaftNodeExecutor executor;
-    private final long startedMillis;
     private final Map<Peer, Long> heard = new ConcurrentHashMap<>();
     private volatile long ledMillis = Long.MIN_VALUE;
-    private int open; // under the lock
 
     /**
      * What a manager runs on.
@@ -87,31 +65,36 @@ public final class Consensus {
         void send(Peer to, byte[] message);
     }
 
-    /** Timeouts, in what MicroRaft counts in. */
-    static RaftConfig config(int entriesToSnapshot, int openEntries) {
-        return RaftConfig.newBuilder()
-                .setLeaderElectionTimeoutMillis(500)
-                .setLeaderHeartbeatPeriodSecs(1)
-                .setLeaderHeartbeatTimeoutSecs(2)
-                .setCommitCountToTakeSnapshot(entriesToSnapshot)
-                .setMaxPendingLogEntryCount(openEntries)
-                .setRaftNodeReportPublishPeriodSecs(1)
-                .build();
-    }
-
-    private Consensus(Seat seat, RaftNode node, Machine machine, long had, Surroundings around) {
+    private Consensus(Seat seat, Surroundings around, Limits limits) throws IOException {
         this.seat = seat;
-        this.node = node;
-        this.machine = machine;
-        this.had = had;
         this.clock = around.clock();
         this.executor = around.executor();
-        this.startedMillis = clock.millis();
+        this.errors = new InternalErrors(clock::millis);
+        this.machine = new ReplicatedState(around.changed(), errors);
+        this.supervisor = new Supervisor(seat, around, limits, machine, errors);
     }
 
-    /** The seat that a manager's files are of; empty if there are none. */
+    /**
+     * The seat that a manager's files are of; empty if there are none.
+     *
+     * @throws DamagedLog if the vote is damaged
+     */
     public static Optional<Seat> seat(ManagerFiles files) throws IOException {
-        return ManagerStore.seat(files);
+        return Vote.read(files).map(Vote::seat);
+    }
+
+    /**
+     * Checks a manager's log against what its node knows from elsewhere. One of several voters may simply be behind, but the only voter must have every
+     * committed entry. This also covers files without a watermark, and a directory that was replaced by an older copy.
+     *
+     * @param committed the index of an entry that is known to be committed
+     * @throws DamagedLog if the files have lost something
+     */
+    public static void verify(ManagerFiles files, long committed) throws IOException {
+        var log = new StoredLog(files);
+        if (Vote.read(files).filter(log::isOnlyVoter).isPresent()) {
+            log.requireEntry(committed, "this node has already seen");
+        }
     }
 
     /**
@@ -121,89 +104,20 @@ public final class Consensus {
      * @throws DamagedLog if its files have lost something
      */
     public static Consensus start(Seat seat, Surroundings around) throws IOException {
-        return start(seat, around, config(ENTRIES_TO_SNAPSHOT, MOST_OPEN_ENTRIES));
+        return start(seat, around, Limits.DEFAULT);
     }
 
-    static Consensus start(Seat seat, Surroundings around, RaftConfig config) throws IOException {
-        if (!ManagerStore.seat(around.files()).equals(Optional.of(seat))) {
+    static Consensus start(Seat seat, Surroundings around, Limits limits) throws IOException {
+        if (!seat(around.files()).equals(Optional.of(seat))) {
             ManagerStore.clear(around.files());
         }
-        var store = new ManagerStore(around.files(), seat.swarm());
-        var machine = new Machine(around.changed());
-        var seats = new Seats(() -> machine.state, around.clock());
-        RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
-                .setGroupId(seat.group())
-                .setConfig(config)
-                .setClock(around.clock())
-                .setRandom(around.random())
-                .setExecutor(around.executor())
-                .setTransport(new Post(around.send()))
-                .setStore(store)
-                .setModelFactory(Entries.MODELS)
-                .setRaftNodeReportListener(seats)
-                .setStateMachine(machine);
-        Optional<RestoredRaftState> had = store.restore();
-        had.ifPresentOrElse(
-                builder::setRestoredState,
-                () -> builder.setLocalEndpoint(seat.self()).setInitialGroupMembers(seat.initial()));
-        RaftNode node = builder.build();
-        seats.begin(node);
-        var _ = node.start();
-        return new Consensus(seat, node, machine, had.map(Survivor::lastIndex).orElse(0L), around);
+        var consensus = new Consensus(seat, around, limits);
+        consensus.supervisor.start();
+        return consensus;
     }
 
-    private record Post(Sender sender) implements Transport {
-        @Override
-        public void send(RaftEndpoint target, RaftMessage message) {
-            sender.send((Peer) target, Messages.encode(target, message));
-        }
-
-        @Override
-        public boolean isReachable(RaftEndpoint endpoint) {
-            return true; // what cannot be sent is lost, as on any network
-        }
-    }
-
-    /** Applies requests to this manager's copy of the state. */
-    private static final class Machine implements StateMachine {
-        private final BiConsumer<ClusterState, Predicate<String>> changed;
-        private ClusterState state = ClusterState.empty();
-        private long applied;
-
-        Machine(BiConsumer<ClusterState, Predicate<String>> changed) {
-            this.changed = changed;
-        }
-
-        @Override
-        public Object runOperation(long index, Object operation) {
-            applied = index;
-            if (!(operation instanceof Request request)) {
-                return Outcome.DONE;
-            }
-            Predicate<String> concerned = Views.concerned(state, request.command());
-            Outcome outcome = state.apply(request);
-            if (outcome instanceof Outcome.Done) {
-                changed.accept(state, concerned);
-            }
-            return outcome;
-        }
-
-        @Override
-        public void takeSnapshot(long index, Consumer<Object> chunks) {
-            chunks.accept(state.toBytes());
-        }
-
-        @Override
-        public void installSnapshot(long index, List<Object> chunks) {
-            applied = index;
-            state = ClusterState.read((byte[]) chunks.getFirst());
-            changed.accept(state, _ -> true);
-        }
-
-        @Override
-        public Object getNewTermOperation() {
-            return NewTerm.ONE;
-        }
+    private RaftNode node() {
+        return supervisor.member().node();
     }
 
     /**
@@ -223,6 +137,7 @@ public final class Consensus {
                 if (content instanceof AppendEntriesRequest || content instanceof InstallSnapshotRequest) {
                     ledMillis = clock.millis();
                 }
+                RaftNode node = node();
                 node.handle(content);
                 PreVotes.laterTerm(content, node.getTerm().getTerm()).ifPresent(node::handle);
             }
@@ -235,32 +150,44 @@ public final class Consensus {
      * Asks for a change. It fails where this manager does not lead, or stops to: whether the request took effect is open then, and whoever asks sends it again.
      */
     public CompletableFuture<Outcome> ask(Request request) {
-        synchronized (this) {
-            if (open >= MOST_OPEN) {
-                return CompletableFuture.failedFuture(
-                        new IllegalStateException(MOST_OPEN + " requests are under way: try again later"));
-            }
-            open++;
+        Payload payload;
+        try {
+            payload = Payload.of(request.toBytes());
+        } catch (MalformedBytes e) { // In the log it would keep every manager from starting.
+            return CompletableFuture.completedFuture(
+                    Outcome.refused(Outcome.Reason.INVALID, "this change cannot be stored: " + e.getMessage()));
         }
-        return node.<Outcome>replicate(request)
-                .whenComplete((_, _) -> {
-                    synchronized (this) {
-                        open--;
-                    }
-                })
-                .thenApply(Ordered::getResult);
+        try {
+            return supervisor.member().propose(payload);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
-    /** The manager that leads, as far as this one knows. */
+    /** The manager that leads, as far as this one knows. A stopped manager knows of none. */
     public Optional<Peer> leader() {
-        return Optional.ofNullable((Peer) node.getTerm().getLeaderEndpoint());
+        RaftMember member = supervisor.member();
+        return member.isStopped()
+                ? Optional.empty()
+                : Optional.ofNullable((Peer) member.node().getTerm().getLeaderEndpoint());
+    }
+
+    /** Says why this manager is stopped, until it has restarted by itself. Meanwhile it neither votes nor commits, but its state can be read. */
+    public Optional<String> stoppedBy() {
+        return supervisor.stoppedBy();
+    }
+
+    /** Describes the latest unexpected exception that this manager survived, for five minutes. */
+    public Optional<String> internalError() {
+        return errors.recent();
     }
 
     /** The managers that vote, and those that are missing, as far as this one knows: nobody, while another one leads and sees to that. */
     public Quorum quorum() {
         long since = clock.millis() - SILENCE.toMillis();
         boolean isLed = ledMillis >= since;
-        List<Peer> voting = node.getCommittedMembers().getVotingMembers().stream()
+        long startedMillis = supervisor.startedMillis();
+        List<Peer> voting = node().getCommittedMembers().getVotingMembers().stream()
                 .map(Peer.class::cast)
                 .toList();
         return new Quorum(
@@ -276,24 +203,35 @@ public final class Consensus {
      * its vote.
      */
     public boolean needs(Peer peer) {
-        return node.getEffectiveMembers().getMembers().contains(peer)
-                || node.getCommittedMembers().getMembers().contains(peer);
+        return node().getEffectiveMembers().getMembers().contains(peer)
+                || node().getCommittedMembers().getMembers().contains(peer);
+    }
+
+    /** Whether a node is in Raft's latest membership, from any seat. Thread-safe. */
+    public boolean isMember(String id) {
+        return node().getEffectiveMembers().getMembers().stream()
+                .anyMatch(member -> ((Peer) member).node().equals(id));
     }
 
     /** Looks at this manager's copy of the state, on the thread that it belongs to. */
     public <T> CompletableFuture<T> read(Function<ClusterState, T> question) {
-        return CompletableFuture.supplyAsync(() -> question.apply(machine.state), executor::execute);
+        return CompletableFuture.supplyAsync(() -> question.apply(machine.state()), executor::execute);
     }
 
     /**
-     * The same, and waits for what it gives.
+     * Reads the state and waits for the result. An exception of the function is thrown as it is.
      *
      * @throws IOException if this manager has ended
      */
     public <T> T readNow(Function<ClusterState, T> question) throws IOException {
         try {
             return read(question).get();
-        } catch (ExecutionException | RejectedExecutionException e) {
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException thrown ? thrown : new IllegalStateException(e.getCause());
+        } catch (RejectedExecutionException e) {
             throw new IOException("this manager has ended", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -303,7 +241,7 @@ public final class Consensus {
 
     /** This manager's copy of the state, which may be behind the leader's. On the executor's thread. */
     public ClusterState state() {
-        return machine.state;
+        return machine.state();
     }
 
     /**
@@ -311,25 +249,27 @@ public final class Consensus {
      * counts. On the executor's thread.
      */
     public boolean hasCaughtUp() {
-        return leader().isPresent() && machine.applied >= had;
+        return leader().isPresent() && machine.applied() >= supervisor.member().storedIndex();
     }
 
     /** The log's index up to which {@link #state()} has everything. On the executor's thread. */
     public long applied() {
-        return machine.applied;
+        return machine.applied();
     }
 
     public Seat seat() {
         return seat;
     }
 
-    /** Stops to take part. Its files are as after a crash, which is enough. */
+    /** Stops to take part. Its files are as after a crash, which is enough. Idempotent. */
     public void end() {
-        node.terminate().join();
-    }
-
-    /** Whether it has ended: it was removed, or its files could not be written. */
-    public boolean hasEnded() {
-        return node.getStatus() == RaftNodeStatus.TERMINATED;
+        try {
+            CompletableFuture.runAsync(supervisor::close, executor::execute).join();
+            if (executor instanceof RaftNodeLifecycleAware thread) {
+                thread.onRaftNodeTerminate(); // Only now: the thread outlives each restart of the Raft member.
+            }
+        } catch (RejectedExecutionException e) {
+            // It has ended before, and its thread is gone.
+        }
     }
 }

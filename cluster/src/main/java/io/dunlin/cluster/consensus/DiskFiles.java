@@ -1,6 +1,7 @@
 package io.dunlin.cluster.consensus;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -10,7 +11,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +23,9 @@ import java.util.Set;
 public final class DiskFiles implements ManagerFiles, AutoCloseable {
     private static final FileAttribute<?> OWN =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+    /** The JDK copies each write into a direct buffer of the same size, which it then keeps for the thread. */
+    private static final int SLICE_BYTES = 256 << 10;
 
     private final Path directory;
     private final Map<String, FileChannel> open = new HashMap<>(); // under this
@@ -46,14 +52,63 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
     }
 
     @Override
+    public byte[] read(String name, long offset, int length) throws IOException {
+        try (var file = new RandomAccessFile(directory.resolve(name).toFile(), "r")) {
+            byte[] range = new byte[length];
+            file.seek(offset);
+            file.readFully(range);
+            return range;
+        }
+    }
+
+    @Override
+    public long size(String name) throws IOException {
+        try {
+            return Files.size(directory.resolve(name));
+        } catch (NoSuchFileException e) {
+            return 0;
+        }
+    }
+
+    /** A small file that already has this content is not written again, so a restart needs no free disk space. */
+    @Override
     public synchronized void replace(String name, byte[] content) throws IOException {
+        requireOpen();
+        if (hasContent(name, content)) {
+            forceDirectory(); // An earlier call may have failed after its rename.
+        } else {
+            replace(name, List.of(content).iterator());
+        }
+    }
+
+    private boolean hasContent(String name, byte[] content) {
+        try {
+            return content.length <= SLICE_BYTES
+                    && size(name) == content.length
+                    && Arrays.equals(read(name).orElse(null), content);
+        } catch (IOException e) {
+            return false; // Replacing an unreadable file repairs it.
+        }
+    }
+
+    @Override
+    public synchronized void replace(String name, Iterator<byte[]> parts) throws IOException {
         requireOpen();
         close(name);
         Path next = directory.resolve(name + ".new");
         Files.deleteIfExists(next); // of a crash
         try (var file = FileChannel.open(next, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWN)) {
-            write(file, content);
+            while (parts.hasNext()) {
+                write(file, parts.next());
+            }
             file.force(true);
+        } catch (IOException e) {
+            try {
+                Files.deleteIfExists(next); // A partial copy would hold on to the last free blocks.
+            } catch (IOException second) {
+                e.addSuppressed(second);
+            }
+            throw e;
         }
         Files.move(next, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         forceDirectory();
@@ -61,18 +116,37 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
 
     @Override
     public synchronized void append(String name, byte[] more) throws IOException {
+        FileChannel file = channel(name);
+        write(file.position(file.size()), more);
+    }
+
+    @Override
+    public synchronized void overwrite(String name, byte[] content) throws IOException {
+        write(channel(name).position(0), content);
+    }
+
+    @Override
+    public synchronized void truncate(String name, long size) throws IOException {
+        requireOpen();
+        close(name); // The file may have been replaced since it was opened.
+        if (Files.exists(directory.resolve(name))) {
+            channel(name).truncate(size).force(true);
+        }
+    }
+
+    private FileChannel channel(String name) throws IOException {
         requireOpen();
         FileChannel file = open.get(name);
         if (file == null) {
             boolean isNew = !Files.exists(directory.resolve(name));
             file = FileChannel.open(
-                    directory.resolve(name), Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), OWN);
+                    directory.resolve(name), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OWN);
             open.put(name, file);
             if (isNew) {
                 forceDirectory();
             }
         }
-        write(file, more);
+        return file;
     }
 
     @Override
@@ -91,9 +165,9 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
     }
 
     private static void write(FileChannel file, byte[] bytes) throws IOException {
-        var rest = ByteBuffer.wrap(bytes);
-        while (rest.hasRemaining()) {
-            file.write(rest);
+        int written = 0;
+        while (written < bytes.length) {
+            written += file.write(ByteBuffer.wrap(bytes, written, Math.min(SLICE_BYTES, bytes.length - written)));
         }
     }
 

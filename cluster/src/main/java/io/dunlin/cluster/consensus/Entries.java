@@ -3,7 +3,6 @@ package io.dunlin.cluster.consensus;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
-import io.dunlin.cluster.state.Request;
 import io.microraft.MembershipChangeMode;
 import io.microraft.model.RaftModelFactory;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
@@ -11,10 +10,14 @@ import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
+import io.microraft.model.log.SnapshotEntry;
+import java.util.List;
 
 /** Entries of the managers' log, and snapshots of what came of them, as bytes. */
 final class Entries {
     static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
+
+    private static final int OVERHEAD_BYTES = 40;
 
     private Entries() {}
 
@@ -27,7 +30,7 @@ final class Entries {
         out.number(entry.getIndex()).small(entry.getTerm());
         switch (entry.getOperation()) {
             case NewTerm _ -> out.small(0);
-            case Request request -> out.small(1).raw(request.toBytes());
+            case Payload payload -> out.small(1).raw(payload.bytes());
             case UpdateRaftGroupMembersOp change -> {
                 out.small(2)
                         .all(change.getMembers(), Peer::write)
@@ -45,7 +48,7 @@ final class Entries {
         int kind = in.small();
         Object operation = switch (kind) {
             case 0 -> NewTerm.ONE;
-            case 1 -> Request.read(in.raw());
+            case 1 -> Payload.of(in.raw());
             case 2 ->
                 MODELS.createUpdateRaftGroupMembersOpBuilder()
                         .setMembers(in.all(Peer::read))
@@ -60,6 +63,37 @@ final class Entries {
                 .setTerm(term)
                 .setOperation(operation)
                 .build();
+    }
+
+    /** Returns the approximate size of an entry, in the log file and in a message. */
+    static int size(Object operation) {
+        return OVERHEAD_BYTES + (operation instanceof Payload payload ? payload.size() : 0);
+    }
+
+    /** Returns a snapshot that consists of one chunk, as all of ours do. */
+    static SnapshotEntry snapshot(long index, int term, RaftGroupMembersView members, byte[] state) {
+        return snapshot(List.of(MODELS.createSnapshotChunkBuilder()
+                .setIndex(index)
+                .setTerm(term)
+                .setSnapshotChunkIndex(0)
+                .setSnapshotChunkCount(1)
+                .setOperation(state)
+                .setGroupMembersView(members)
+                .build()));
+    }
+
+    static SnapshotEntry snapshot(List<SnapshotChunk> chunks) {
+        SnapshotChunk first = chunks.getFirst();
+        return MODELS.createSnapshotEntryBuilder()
+                .setIndex(first.getIndex())
+                .setTerm(first.getTerm())
+                .setSnapshotChunks(chunks)
+                .setGroupMembersView(first.getGroupMembersView())
+                .build();
+    }
+
+    static SnapshotChunk chunk(SnapshotEntry snapshot) {
+        return (SnapshotChunk) ((List<?>) snapshot.getOperation()).getFirst();
     }
 
     static void write(ByteWriter out, RaftGroupMembersView members) {

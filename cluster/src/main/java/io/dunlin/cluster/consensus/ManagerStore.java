@@ -1,11 +1,9 @@
 package io.dunlin.cluster.consensus;
 
 import static io.dunlin.cluster.consensus.Entries.MODELS;
+import static io.dunlin.cluster.consensus.StoredLog.LOG;
+import static io.dunlin.cluster.consensus.StoredLog.SNAPSHOT;
 
-import io.dunlin.cluster.bytes.ByteReader;
-import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
-import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
@@ -13,32 +11,22 @@ import io.microraft.model.log.SnapshotEntry;
 import io.microraft.model.persistence.RaftEndpointPersistentState;
 import io.microraft.model.persistence.RaftTermPersistentState;
 import io.microraft.persistence.RaftStore;
-import io.microraft.persistence.RestoredRaftState;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a manager must not forget, in three files: {@value #VOTE} has its seat and whom it voted for, {@value #LOG} the entries since the last snapshot, and
- * {@value #SNAPSHOT} the state until then. For MicroRaft's thread.
+ * Writes what a manager must not forget: the {@link Vote}, the entries since the last snapshot, the snapshot and the {@link Watermark}. {@link StoredLog} reads
+ * them back. After one failed write it refuses all further ones, because the log may end in half a record. Not thread-safe: confined to the manager's thread.
  */
 final class ManagerStore implements RaftStore {
-    static final String VOTE = "vote";
-    static final String LOG = "log";
-    static final String SNAPSHOT = "snapshot";
-
-    private static final int ENTRY = 1;
-
-    /** From an index on entries hold no more: another leader had others there. */
-    private static final int CUT = 2;
-
     private final ManagerFiles files;
     private final String swarm;
+    private final long retainedBytes;
 
     private @Nullable RaftEndpointPersistentState self;
     private @Nullable RaftGroupMembersView initial;
@@ -47,44 +35,75 @@ final class ManagerStore implements RaftStore {
     /** Those parts of a snapshot that have come in, by their places. */
     private final SortedMap<Integer, SnapshotChunk> chunks = new TreeMap<>();
 
-    ManagerStore(ManagerFiles files, String swarm) {
+    /** The entries that are in memory. They are the same objects as in MicroRaft's log. */
+    private final NavigableMap<Long, LogEntry> entries = new TreeMap<>();
+
+    private @Nullable SnapshotEntry snapshot;
+    private Watermark watermark = Watermark.NONE;
+    private @Nullable Throwable failure;
+
+    /** @param retainedBytes how much of the log before a snapshot stays in memory, so that a follower that is slightly behind needs no snapshot */
+    ManagerStore(ManagerFiles files, String swarm, long retainedBytes) {
         this.files = files;
         this.swarm = swarm;
+        this.retainedBytes = retainedBytes;
     }
 
     /** Forgets everything, for a new seat. The vote goes last: who is killed in between finds the old seat, and begins again. */
     static void clear(ManagerFiles files) throws IOException {
-        for (String name : List.of(LOG, SNAPSHOT, VOTE)) {
+        for (String name : List.of(Watermark.FILE, LOG, SNAPSHOT, Vote.FILE)) {
             files.remove(name);
         }
     }
 
-    /**
-     * The seat that the files are of; empty if there are none.
-     *
-     * @throws DamagedLog if they have lost something
-     */
-    static Optional<Seat> seat(ManagerFiles files) throws IOException {
-        Optional<ByteReader> vote = whole(files, VOTE);
-        if (vote.isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            var store = new ManagerStore(files, vote.get().text());
-            store.readVote(vote.get());
-            return Optional.of(new Seat(
-                    store.swarm,
-                    (Peer) Objects.requireNonNull(store.initial).getMembers().stream()
-                            .findFirst()
-                            .orElseThrow(() -> new MalformedBytes("nobody founded the swarm")),
-                    (Peer) Objects.requireNonNull(store.self).getLocalEndpoint()));
-        } catch (MalformedBytes e) {
-            throw unreadable(e);
-        }
+    /** Continues from what MicroRaft is restored with. It writes nothing. */
+    void resume(Vote vote, @Nullable SnapshotEntry committed, List<LogEntry> rest) {
+        self = vote.self();
+        initial = vote.initial();
+        term = vote.term();
+        snapshot = committed;
+        rest.forEach(entry -> entries.put(entry.getIndex(), entry));
     }
 
-    private static DamagedLog unreadable(MalformedBytes e) {
-        return new DamagedLog("the manager's files are of a later version, or damaged: " + e.getMessage());
+    /**
+     * Makes what was read durable before the manager relies on it, and cuts off a torn end.
+     *
+     * @param logBytes the size of the log's whole records
+     * @param isAfterFailure whether to write the content to new files. After a failed fsync Linux may still show data that it will never write to the disk
+     */
+    void open(long logBytes, boolean isAfterFailure) throws IOException {
+        write(() -> {
+            files.truncate(LOG, logBytes);
+            files.truncate(Watermark.FILE, Watermark.BYTES);
+            if (isAfterFailure) {
+                if (snapshot != null) {
+                    files.replace(SNAPSHOT, StoredLog.snapshotRecord(List.of(Entries.chunk(snapshot))));
+                }
+                rewriteLog();
+            }
+            mark(lastIndex(), snapshotIndex());
+        });
+    }
+
+    /** The first write that failed. MicroRaft stops for most of them, but only logs a failed compaction. */
+    Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    private interface Write {
+        void run() throws IOException;
+    }
+
+    private void write(Write write) throws IOException {
+        if (failure != null) {
+            throw new IOException("an earlier write has failed", failure);
+        }
+        try {
+            write.run();
+        } catch (IOException | RuntimeException | Error e) {
+            failure = e;
+            throw e;
+        }
     }
 
     // ------------------------------------------------------------------ the vote
@@ -92,99 +111,102 @@ final class ManagerStore implements RaftStore {
     @Override
     public void persistAndFlushLocalEndpoint(RaftEndpointPersistentState state) throws IOException {
         self = state;
-        writeVote();
+        write(this::writeVote);
     }
 
     @Override
     public void persistAndFlushInitialGroupMembers(RaftGroupMembersView members) throws IOException {
         initial = members;
-        writeVote();
+        write(this::writeVote);
     }
 
     @Override
     public void persistAndFlushTerm(RaftTermPersistentState state) throws IOException {
         term = state;
-        writeVote();
+        write(this::writeVote);
     }
 
     /** As soon as all of it is known: a manager that is killed before has never taken part. */
     private void writeVote() throws IOException {
-        if (self == null || initial == null || term == null) {
-            return;
+        if (self != null && initial != null && term != null) {
+            new Vote(swarm, self, initial, term).write(files);
         }
-        RaftEndpoint votedFor = term.getVotedFor();
-        var out = new ByteWriter().text(swarm);
-        Peer.write(out, self.getLocalEndpoint());
-        out.flag(self.isVoting()).small(term.getTerm()).flag(votedFor != null);
-        if (votedFor != null) {
-            Peer.write(out, votedFor);
-        }
-        Entries.write(out, initial);
-        files.replace(VOTE, Journal.record(out.toBytes()));
-    }
-
-    private void readVote(ByteReader in) {
-        self = MODELS.createRaftEndpointPersistentStateBuilder()
-                .setLocalEndpoint(Peer.read(in))
-                .setVoting(in.flag())
-                .build();
-        term = MODELS.createRaftTermPersistentStateBuilder()
-                .setTerm(in.small())
-                .setVotedFor(in.flag() ? Peer.read(in) : null)
-                .build();
-        initial = Entries.readMembers(in);
-        in.end();
     }
 
     // ------------------------------------------------------------------ the log
 
     @Override
-    public void persistLogEntries(List<LogEntry> entries) throws IOException {
-        for (LogEntry entry : entries) {
-            files.append(LOG, record(entry));
-        }
-    }
-
-    private static byte[] record(LogEntry entry) {
-        var out = new ByteWriter().small(ENTRY);
-        Entries.write(out, entry);
-        return Journal.record(out.toBytes());
+    public void persistLogEntries(List<LogEntry> more) throws IOException {
+        write(() -> {
+            for (LogEntry entry : more) {
+                files.append(LOG, StoredLog.entryRecord(entry));
+                entries.put(entry.getIndex(), entry);
+            }
+        });
     }
 
     @Override
     public void truncateLogEntriesFrom(long index) throws IOException {
-        files.append(
-                LOG, Journal.record(new ByteWriter().small(CUT).number(index).toBytes()));
+        write(() -> {
+            // The watermark must be durably lower first, or a crash would make the cut look like a loss.
+            mark(Math.min(watermark.durable(), index - 1), watermark.committed());
+            files.force(Watermark.FILE);
+            files.append(LOG, StoredLog.cutRecord(index));
+            entries.tailMap(index).clear();
+        });
     }
 
-    /** The snapshot has what they did, so the file begins anew without them. */
+    /** Compacts the log after a snapshot. The file keeps nothing that the snapshot covers, and the memory at most {@link #retainedBytes} of it. */
     @Override
     public void truncateLogEntriesUntil(long index) throws IOException {
-        var out = new ByteWriter();
-        for (LogEntry entry : readLog().tailMap(index + 1).values()) {
-            out.bytes(record(entry));
+        entries.headMap(index, true).clear();
+        long bytes = 0;
+        for (LogEntry entry :
+                entries.headMap(snapshotIndex(), true).descendingMap().values()) {
+            bytes += Entries.size(entry.getOperation());
+            if (bytes > retainedBytes) {
+                entries.headMap(entry.getIndex(), true).clear();
+                break;
+            }
         }
-        files.replace(LOG, out.toBytes());
+        write(this::rewriteLog);
     }
 
-    private SortedMap<Long, LogEntry> readLog() throws IOException {
-        var entries = new TreeMap<Long, LogEntry>();
-        byte[] file = files.read(LOG).orElse(new byte[0]);
-        for (byte[] record : Journal.read(LOG, file)) {
-            var in = new ByteReader(record);
-            if (in.small() == CUT) {
-                entries.tailMap(in.number()).clear();
-            } else {
-                LogEntry entry = Entries.read(in);
-                entries.tailMap(entry.getIndex()).clear();
-                entries.put(entry.getIndex(), entry);
-            }
-            in.end();
+    /** Returns the index up to which entries are no longer kept in memory. */
+    long droppedIndex() {
+        return entries.isEmpty() ? snapshotIndex() : entries.firstKey() - 1;
+    }
+
+    private void rewriteLog() throws IOException {
+        files.replace(
+                LOG,
+                entries.tailMap(snapshotIndex(), false).values().stream()
+                        .map(StoredLog::entryRecord)
+                        .iterator());
+    }
+
+    private long lastIndex() {
+        return Math.max(snapshotIndex(), entries.isEmpty() ? 0 : entries.lastKey());
+    }
+
+    /** Records that an entry is committed, so that the next start can serve it before there is a leader. */
+    void committed(long index) throws IOException {
+        write(() -> mark(watermark.durable(), index));
+    }
+
+    private void mark(long durable, long committed) throws IOException {
+        var next = new Watermark(durable, Math.min(durable, Math.max(committed, watermark.committed())));
+        if (!next.equals(watermark)) {
+            next.write(files);
+            watermark = next;
         }
-        return entries;
     }
 
     // ------------------------------------------------------------------ the snapshot
+
+    long snapshotIndex() {
+        return snapshot == null ? 0 : snapshot.getIndex();
+    }
 
     @Override
     public void persistSnapshotChunk(SnapshotChunk chunk) {
@@ -199,83 +221,25 @@ final class ManagerStore implements RaftStore {
 
     @Override
     public void flush() throws IOException {
-        boolean isWhole = chunks.values().stream().anyMatch(each -> each.getSnapshotChunkCount() == chunks.size());
-        if (isWhole) {
-            var out = new ByteWriter().all(chunks.values(), Entries::write);
-            files.replace(SNAPSHOT, Journal.record(out.toBytes()));
-            chunks.clear();
-        }
-        files.force(LOG);
-    }
-
-    private @Nullable SnapshotEntry readSnapshot() throws IOException {
-        Optional<ByteReader> in = whole(files, SNAPSHOT);
-        if (in.isEmpty()) {
-            return null;
-        }
-        List<SnapshotChunk> all = in.get().all(Entries::readChunk);
-        in.get().end();
-        if (all.isEmpty()) {
-            throw new MalformedBytes("the snapshot has no parts");
-        }
-        SnapshotChunk first = all.getFirst();
-        return MODELS.createSnapshotEntryBuilder()
-                .setIndex(first.getIndex())
-                .setTerm(first.getTerm())
-                .setSnapshotChunks(all)
-                .setGroupMembersView(first.getGroupMembersView())
-                .build();
-    }
-
-    // ------------------------------------------------------------------ after a restart
-
-    /**
-     * What the manager had when it ended; empty if it never took part.
-     *
-     * @throws DamagedLog if a file has lost something
-     */
-    Optional<RestoredRaftState> restore() throws IOException {
-        try {
-            Optional<ByteReader> vote = whole(files, VOTE);
-            if (vote.isEmpty()) {
-                return Optional.empty();
+        write(() -> {
+            if (chunks.values().stream().anyMatch(each -> each.getSnapshotChunkCount() == chunks.size())) {
+                files.replace(SNAPSHOT, StoredLog.snapshotRecord(chunks.values()));
+                snapshot = Entries.snapshot(List.copyOf(chunks.values()));
+                chunks.clear();
             }
-            var _ = vote.get().text(); // the swarm
-            readVote(vote.get());
-            SnapshotEntry snapshot = readSnapshot();
-            SortedMap<Long, LogEntry> entries = readLog();
-            var rest = new ArrayList<>(entries.tailMap(snapshot == null ? 0 : snapshot.getIndex() + 1)
-                    .values());
-            var whole = new ByteWriter();
-            rest.forEach(entry -> whole.bytes(record(entry)));
-            files.replace(LOG, whole.toBytes()); // without what a crash has torn
-            RaftEndpointPersistentState manager = Objects.requireNonNull(self);
-            return Optional.of(new RestoredRaftState(
-                    manager,
-                    Objects.requireNonNull(initial),
-                    Objects.requireNonNull(term),
-                    snapshot,
-                    OldRemovals.leftOut(rest, manager.getLocalEndpoint())));
-        } catch (MalformedBytes e) {
-            throw unreadable(e);
-        }
+            files.force(LOG);
+            mark(lastIndex(), snapshotIndex());
+        });
     }
 
-    /** Begins anew with one manager and a state, and forgets who else there was. The vote goes last: until then the old seat is there. */
+    /** Begins anew with one manager and a state, and forgets who else there was. Until the vote is written, the old seat is there. */
     void begin(Peer manager, int newTerm, long index, byte[] state) throws IOException {
         RaftGroupMembersView alone = MODELS.createRaftGroupMembersViewBuilder()
                 .setLogIndex(0)
                 .setMembers(List.of(manager))
                 .setVotingMembers(List.of(manager))
                 .build();
-        persistSnapshotChunk(MODELS.createSnapshotChunkBuilder()
-                .setIndex(index)
-                .setTerm(newTerm)
-                .setSnapshotChunkIndex(0)
-                .setSnapshotChunkCount(1)
-                .setOperation(state)
-                .setGroupMembersView(alone)
-                .build());
+        persistSnapshotChunk(Entries.chunk(Entries.snapshot(index, newTerm, alone, state)));
         flush();
         self = MODELS.createRaftEndpointPersistentStateBuilder()
                 .setLocalEndpoint(manager)
@@ -284,18 +248,6 @@ final class ManagerStore implements RaftStore {
         initial = alone;
         term = MODELS.createRaftTermPersistentStateBuilder().setTerm(newTerm).build();
         writeVote();
-    }
-
-    /** A file that is one record, as it is always replaced as a whole. */
-    private static Optional<ByteReader> whole(ManagerFiles files, String name) throws IOException {
-        Optional<byte[]> file = files.read(name);
-        if (file.isEmpty()) {
-            return Optional.empty();
-        }
-        List<byte[]> records = Journal.read(name, file.get());
-        if (records.size() != 1) {
-            throw new DamagedLog(name + " is damaged: this manager has to leave the swarm and join it again");
-        }
-        return Optional.of(new ByteReader(records.getFirst()));
+        files.truncate(LOG, 0);
     }
 }

@@ -1,13 +1,7 @@
 package io.dunlin.cluster.consensus;
 
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.Request;
-import io.microraft.model.log.LogEntry;
-import io.microraft.model.log.SnapshotChunk;
-import io.microraft.model.log.SnapshotEntry;
-import io.microraft.persistence.RestoredRaftState;
 import java.io.IOException;
-import java.util.List;
 
 /** Has one manager go on alone, when so many others are lost for good that nothing can be decided with them. */
 public final class Survivor {
@@ -23,57 +17,48 @@ public final class Survivor {
      * @return the seat to start it with
      */
     public static Seat begin(ManagerFiles files, ClusterState state, Peer self, long index) throws IOException {
-        new ManagerStore(files, state.swarm()).begin(self, 1, index + GAP, state.toBytes());
+        ManagerStore.clear(files);
+        new ManagerStore(files, state.swarm(), 0).begin(self, 1, index + GAP, state.toBytes());
         return new Seat(state.swarm(), self, self);
     }
 
     /**
      * Makes the files of a manager that has ended those of one that founded the swarm alone. It keeps all that it has on its disk, also what was still open: whoever asked
-     * for that has not heard that it failed. Who is killed in between begins again.
+     * for that has not heard that it failed. Who is killed in between begins again. A damaged vote is no obstacle, because no other voter is left.
      *
+     * @param node the id of this manager's node
      * @return the seat to start it with
-     * @throws DamagedLog if its files have lost something
+     * @throws DamagedLog if its log has lost something
      */
-    public static Seat takeOver(ManagerFiles files) throws IOException {
-        Seat before = ManagerStore.seat(files)
-                .orElseThrow(() -> new IOException("this node is no manager: it has no files of one"));
-        var store = new ManagerStore(files, before.swarm());
-        RestoredRaftState had = store.restore().orElseThrow();
-        ClusterState state = replay(had);
-        state.takeOver(before.self().node());
-        Peer self = state.nodes().stream()
-                .filter(node -> node.id().equals(before.self().node()))
-                .findFirst()
-                .map(Peer::of)
-                .orElseThrow(() -> new IOException("this node was removed from the swarm: it cannot go on with it"));
-        store.begin(self, had.getTermPersistentState().getTerm() + 1, lastIndex(had) + GAP, state.toBytes());
-        return new Seat(before.swarm(), self, self);
-    }
-
-    private static ClusterState replay(RestoredRaftState had) {
-        SnapshotEntry snapshot = had.getSnapshotEntry();
-        ClusterState state = snapshot == null ? ClusterState.empty() : state(snapshot);
-        for (LogEntry entry : had.getLogEntries()) {
-            if (entry.getOperation() instanceof Request request) {
-                var _ = state.apply(request);
-            }
+    public static Seat takeOver(ManagerFiles files, String node) throws IOException {
+        var log = new StoredLog(files);
+        StoredLog.Replayed all = log.replay(log.lastIndex(), new InternalErrors(() -> 0));
+        ClusterState state = all.state();
+        if (state.node(node).isEmpty()) {
+            throw new IOException("this node was removed from the swarm: it cannot go on with it");
         }
-        return state;
+        state.takeOver(node);
+        Peer self = state.node(node).map(Peer::of).orElseThrow();
+        int term = Math.max(all.term(), votedTerm(files)) + 1;
+        new ManagerStore(files, state.swarm(), 0).begin(self, term, log.lastIndex() + GAP, state.toBytes());
+        return new Seat(state.swarm(), self, self);
     }
 
-    /** Reads the state from a snapshot of ours, which has one part. */
-    private static ClusterState state(SnapshotEntry snapshot) {
-        var parts = (List<?>) snapshot.getOperation();
-        return ClusterState.read((byte[]) ((SnapshotChunk) parts.getFirst()).getOperation());
+    /**
+     * Checks that {@link #takeOver} would find a complete log.
+     *
+     * @param committed the index of an entry that the log must have
+     * @throws DamagedLog if it would not
+     */
+    public static void verify(ManagerFiles files, long committed) throws IOException {
+        new StoredLog(files).requireEntry(committed, "this node has already seen");
     }
 
-    /** The index of the last entry that files have. */
-    static long lastIndex(RestoredRaftState had) {
-        List<LogEntry> entries = had.getLogEntries();
-        SnapshotEntry snapshot = had.getSnapshotEntry();
-        if (!entries.isEmpty()) {
-            return entries.getLast().getIndex();
+    private static int votedTerm(ManagerFiles files) throws IOException {
+        try {
+            return Vote.read(files).map(vote -> vote.term().getTerm()).orElse(0);
+        } catch (DamagedLog e) {
+            return 0; // The term of the last entry is enough for a group of one.
         }
-        return snapshot == null ? 0 : snapshot.getIndex();
     }
 }

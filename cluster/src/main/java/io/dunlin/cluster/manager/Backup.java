@@ -1,22 +1,38 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
 import io.dunlin.cluster.identity.RootAuthority;
 import io.dunlin.cluster.state.ClusterState;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 
 /**
  * All that a swarm is, for a file: the root with its key, and what managers agreed on. Whoever has it can let nodes in. No record, as its text would have the key.
  *
  * <pre>
- * "dunlin swarm" │ version │ root, as PEM │ index in the managers' log │ state
+ * "dunlin swarm" │ version │ root, as PEM │ index in the managers' log │ state │ SHA-256 of all that (since version 2)
  * </pre>
  */
 public final class Backup {
-    private static final String MAGIC = "dunlin swarm";
-    private static final int VERSION = 1;
+    private static final byte[] MAGIC = new ByteWriter().text("dunlin swarm").toBytes();
+    private static final int VERSION_WITHOUT_CHECKSUM = 1;
+    private static final int VERSION = 2;
+    private static final int MAX_ROOT_BYTES = 64 << 10;
+
+    /** A restore holds the state about this many times: as read, parsed, and encoded again for the snapshot. */
+    private static final int COPIES_OF_STATE = 6;
 
     private final String root;
     private final long index;
@@ -46,35 +62,98 @@ public final class Backup {
 
     /** Writes the backup. Only its owner may read the file. */
     public byte[] toBytes() {
-        return new ByteWriter()
-                .text(MAGIC)
+        ByteWriter out = new ByteWriter()
+                .bytes(MAGIC)
                 .small(VERSION)
                 .text(root)
                 .number(index)
-                .raw(state)
-                .toBytes();
+                .raw(state);
+        return out.bytes(sha256().digest(out.toBytes())).toBytes();
     }
 
     /**
      * Reads what {@link #toBytes} gave.
      *
-     * @throws IOException if these are no backup, or one of a later version
+     * @throws IOException if these are no backup, a damaged one, or one of a later version
      */
     public static Backup read(byte[] bytes) throws IOException {
+        return read(new ByteArrayInputStream(bytes), bytes.length);
+    }
+
+    /**
+     * Reads a backup file. Any other file is refused from its first bytes, however large it is.
+     *
+     * @throws IOException if it is no backup, a damaged one, or one of a later version
+     */
+    public static Backup read(Path file) throws IOException {
+        BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+        if (!attributes.isRegularFile()) {
+            throw damaged("it is not a regular file");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return read(in, attributes.size());
+        }
+    }
+
+    private static Backup read(InputStream source, long size) throws IOException {
+        MessageDigest digest = sha256();
+        var in = new DataInputStream(new DigestInputStream(source, digest));
         try {
-            var in = new ByteReader(bytes);
-            if (!in.text().equals(MAGIC)) {
-                throw new MalformedBytes("it begins otherwise");
+            if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
+                throw damaged("it does not start as a backup does");
             }
-            int version = in.small();
-            if (version != VERSION) {
-                throw new IOException("a backup of version " + version + ": this program knows " + VERSION);
+            int version = in.readInt();
+            if (version != VERSION && version != VERSION_WITHOUT_CHECKSUM) {
+                throw new IOException("a backup of version " + version + ", or a damaged one: this program knows "
+                        + VERSION_WITHOUT_CHECKSUM + " to " + VERSION);
             }
-            var backup = new Backup(in.text(), in.number(), in.raw());
-            in.end();
-            return backup;
-        } catch (MalformedBytes e) {
-            throw new IOException("no backup of a swarm, or a damaged one: " + e.getMessage(), e);
+            int checksumBytes = version == VERSION ? digest.getDigestLength() : 0;
+            int rootBytes = in.readInt();
+            if (rootBytes < 0 || rootBytes > MAX_ROOT_BYTES) {
+                throw damaged("its root CA claims to have " + rootBytes + " bytes");
+            }
+            String root = new String(readFully(in, rootBytes), StandardCharsets.UTF_8);
+            long index = in.readLong();
+            int stateBytes = in.readInt();
+            long header = MAGIC.length + 3L * Integer.BYTES + rootBytes + Long.BYTES;
+            if (stateBytes < 0 || header + stateBytes + checksumBytes != size) {
+                throw damaged("it has " + size + " bytes, and should have " + (header + stateBytes + checksumBytes));
+            }
+            requireHeapFor(stateBytes);
+            byte[] state = readFully(in, stateBytes);
+            if (checksumBytes > 0 && !Arrays.equals(digest.digest(), source.readNBytes(checksumBytes))) {
+                throw damaged("its checksum does not match its content; use another copy or an earlier backup");
+            }
+            return new Backup(root, index, state);
+        } catch (EOFException e) {
+            throw damaged("it ends after " + size + " bytes");
+        }
+    }
+
+    private static void requireHeapFor(int stateBytes) throws IOException {
+        long needed = (long) stateBytes * COPIES_OF_STATE;
+        long heap = Runtime.getRuntime().maxMemory();
+        if (needed > heap) {
+            throw new IOException("restoring this backup needs a heap of " + (needed >> 20) + " MiB, and the node has "
+                    + (heap >> 20) + " MiB: start it with a larger -Xmx");
+        }
+    }
+
+    private static byte[] readFully(DataInputStream in, int length) throws IOException {
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        return bytes;
+    }
+
+    private static IOException damaged(String finding) {
+        return new IOException("no backup of a swarm, or a damaged one: " + finding);
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

@@ -25,6 +25,9 @@ final class Decider {
     private static final Duration OF_LEADER = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
+    /** Longer than the longest pause between two restarts, so that the first change after the disk has room again succeeds. */
+    private static final Duration RESTART = Duration.ofSeconds(3);
+
     private final Consensus consensus;
     private final AddressBook managers;
     private final CallLinks calls;
@@ -47,10 +50,13 @@ final class Decider {
      */
     Outcome decide(Request request) throws IOException {
         long end = host.end(patience);
+        long restarted = host.end(RESTART);
+        boolean wasSent = false;
         while (true) {
             Optional<Peer> leader = consensus.leader();
             try {
                 if (leader.isPresent()) {
+                    wasSent = true;
                     return leader.get().equals(consensus.seat().self())
                             ? decideHere(request)
                             : forward(leader.get(), request);
@@ -59,6 +65,14 @@ final class Decider {
                 throw e;
             } catch (IOException e) {
                 // the leader has changed, or is about to: the request keeps its number, and takes effect once
+            }
+            Optional<String> stopped = stopped();
+            if (stopped.isPresent() && (host.isOver(restarted) || host.isOver(end))) {
+                String text = stopped.get() + (wasSent ? "; this change may still take effect" : "");
+                // A worker takes a refusal as final, and asks the next manager after any other failure.
+                throw consensus.quorum().voting().size() > 1
+                        ? new IOException(text + "; meanwhile use another manager")
+                        : new Refused(text);
             }
             if (host.isOver(end)) {
                 throw new Refused(undecided());
@@ -87,7 +101,15 @@ final class Decider {
         return Outcome.read(calls.call(address, call, OF_LEADER));
     }
 
-    private String undecided() {
+    /** Says why this manager is stopped, if it is. */
+    Optional<String> stopped() {
+        return consensus
+                .stoppedBy()
+                .map(cause ->
+                        "this manager is stopped, because " + cause + ". It restarts by itself once that is fixed");
+    }
+
+    String undecided() {
         Quorum quorum = consensus.quorum();
         List<Peer> silent = quorum.silent();
         String missing = silent.isEmpty()

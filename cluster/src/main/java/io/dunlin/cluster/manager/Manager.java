@@ -36,6 +36,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** A manager of a swarm: it decides with the others, lets nodes in, and answers them. */
@@ -198,7 +199,11 @@ public final class Manager implements Agreement, Closeable {
             X509Certificate certificate = root.sign(request, subject, now, RootAuthority.OF_NODE, host.random());
             Seat seat;
             try (var files = new DiskFiles(setup.directory())) {
-                seat = Survivor.begin(files, state, self, backup.index());
+                // Nodes ignore a manager whose index is behind theirs, and the backup does not say how far they have
+                // come, perhaps through earlier restores. No log grows by an entry each microsecond, so the clock is
+                // ahead of all.
+                long index = Math.max(backup.index(), TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli()));
+                seat = Survivor.begin(files, state, self, index);
             }
             return begin(setup, Credentials.of(keys, certificate.getEncoded(), state.roots()), root, seat);
         } catch (GeneralSecurityException e) {
@@ -245,14 +250,6 @@ public final class Manager implements Agreement, Closeable {
         }
     }
 
-    /** Starts a manager again as the only one. The others are lost for good; those that come back are workers. */
-    public static Manager resumeAlone(Setup setup) throws IOException {
-        try (var files = new DiskFiles(setup.directory())) {
-            var _ = Survivor.takeOver(files);
-        }
-        return resume(setup);
-    }
-
     /** This manager's node. */
     public String node() {
         return consensus.seat().self().node();
@@ -291,6 +288,21 @@ public final class Manager implements Agreement, Closeable {
     /** The managers that vote, and those that are missing. */
     public Quorum quorum() {
         return consensus.quorum();
+    }
+
+    /** Says why this manager is stopped, or which internal error it recently had; empty if all is well. Does not block. */
+    public String trouble() {
+        return decider.stopped().or(consensus::internalError).orElse("");
+    }
+
+    /** Whether a failure, such as a full disk, keeps this manager from voting and committing. It restarts by itself, and can be read meanwhile. */
+    public boolean isStopped() {
+        return consensus.stoppedBy().isPresent();
+    }
+
+    /** Says why the managers have no leader, and names the missing ones; empty if they have one, or if this manager is stopped. Does not block. */
+    public String quorumTrouble() {
+        return isStopped() || leader().isPresent() ? "" : decider.undecided();
     }
 
     /** Where it listens. */
@@ -388,7 +400,7 @@ public final class Manager implements Agreement, Closeable {
     @Override
     public void catchUp() throws IOException {
         long end = setup.host().end(BEHIND);
-        while (!hasCaughtUp) {
+        while (!hasCaughtUp && !isStopped()) {
             hasCaughtUp = read(_ -> consensus.hasCaughtUp()) || setup.host().isOver(end);
             if (!hasCaughtUp) {
                 setup.host().pause(PAUSE);

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.consensus.DamagedLog;
 import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,15 +57,29 @@ public final class Membership implements SwarmPart, Closeable {
             Listeners listeners,
             Worker worker,
             @Nullable Manager manager,
-            String damage,
             String advertise) {
         this.setup = setup;
         this.book = book;
         this.listeners = listeners;
         this.worker = worker;
         this.advertise = advertise;
-        this.seating = new Seating(() -> ofManager(setup, book, this.advertise), worker, manager, damage);
-        this.keeper = Thread.ofVirtual().name("dunlin-membership").start(this::keep);
+        this.seating = new Seating(
+                () -> ofManager(setup, book, this.advertise),
+                worker,
+                new UsedSeat(setup.directory().resolve(WORKER)),
+                manager);
+        this.keeper = Thread.ofVirtual().name("dunlin-membership").unstarted(this::keep);
+    }
+
+    /** Starts the manager that the node's files are of. If they are damaged, the node continues as a worker and reports that. */
+    void resumeManager() throws IOException {
+        seating.resume();
+    }
+
+    /** Starts to follow promotions and demotions. */
+    Membership start() {
+        keeper.start();
+        return this;
     }
 
     static Worker.Setup ofWorker(Setup setup, AddressBook book, Listeners listeners) {
@@ -119,7 +135,21 @@ public final class Membership implements SwarmPart, Closeable {
 
     @Override
     public String trouble() {
-        return trouble.isEmpty() ? worker.trouble() : trouble;
+        String ofManager = managerTrouble();
+        return ofManager.isEmpty() ? worker.trouble() : ofManager;
+    }
+
+    /** Says why this node's manager is stopped or cannot start, or which error it recently survived; empty if all is well. Does not block. */
+    public String managerTrouble() {
+        return Stream.of(manager().map(Manager::trouble).orElse(""), seating.trouble(), trouble)
+                .filter(each -> !each.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    /** See {@link Manager#quorumTrouble}. Empty on a worker, which learns of a lost quorum through {@link #trouble}. */
+    public String quorumTrouble() {
+        return manager().map(Manager::quorumTrouble).orElse("");
     }
 
     @Override
@@ -129,12 +159,28 @@ public final class Membership implements SwarmPart, Closeable {
 
     @Override
     public Manager requireManager() throws IOException {
+        if (seating.damage().isPresent()) {
+            throw new Refused(managerTrouble());
+        }
         return (Manager) SwarmPart.super.requireManager();
+    }
+
+    /**
+     * Checks that this node could {@linkplain Memberships#resumeAlone continue as the only manager}.
+     *
+     * @throws Refused if it is no manager, or if more than its vote is damaged
+     */
+    public void requireManagerLog() throws IOException {
+        if (seating.damage().filter(DamagedLog::isOfVote).isEmpty()) {
+            var _ = requireManager();
+        } else {
+            ManagerDirectory.checkWithoutVote(ofManager(setup, book, advertise), news());
+        }
     }
 
     @Override
     public Outcome change(Command command) throws IOException {
-        Optional<Manager> here = manager();
+        Optional<Manager> here = manager().filter(each -> !each.isStopped());
         return here.isPresent() ? here.get().change(command) : worker.change(command);
     }
 
@@ -188,6 +234,8 @@ public final class Membership implements SwarmPart, Closeable {
             trouble = "";
         } catch (IOException e) {
             trouble = String.valueOf(e.getMessage());
+        } catch (RuntimeException | OutOfMemoryError e) { // The next round tries again.
+            trouble = "this node cannot take up its role because of an internal error: " + e;
         }
     }
 
@@ -206,7 +254,9 @@ public final class Membership implements SwarmPart, Closeable {
                             : ""));
         }
         try {
-            if (!isRemoved() && (here.isEmpty() || here.get().read(Membership::managersOf) > 1)) {
+            if (!isRemoved()
+                    && !(isForced && isOnlyManagerDamaged())
+                    && (here.isEmpty() || here.get().read(Membership::managersOf) > 1)) {
                 sayGoodbye(here);
             }
         } catch (IOException e) {
@@ -216,8 +266,14 @@ public final class Membership implements SwarmPart, Closeable {
             }
         }
         close();
-        Seating.clear(setup.directory().resolve(MANAGER));
-        Seating.clear(setup.directory().resolve(WORKER));
+        ManagerDirectory.remove(setup.directory().resolve(MANAGER));
+        ManagerDirectory.remove(setup.directory().resolve(WORKER));
+    }
+
+    /** Whether there is nobody to say goodbye to. */
+    private boolean isOnlyManagerDamaged() {
+        return seating.damage().isPresent()
+                && worker.view().filter(view -> view.managers().size() == 1).isPresent();
     }
 
     private static long managersOf(ClusterState state) {

@@ -1,6 +1,7 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.consensus.DamagedLog;
+import io.dunlin.cluster.consensus.DiskFiles;
+import io.dunlin.cluster.consensus.Survivor;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.link.Refused;
@@ -42,14 +43,33 @@ public final class Memberships {
     private static Membership found(Membership.Setup setup, String advertise, Start start) throws IOException {
         var book = new AddressBook();
         var listeners = new Listeners();
-        Manager manager = start.start(Membership.ofManager(setup, book, advertise));
+        boolean wasThere = isThere(setup.directory());
+        Manager manager = null;
         try {
+            if (!wasThere) {
+                removeFiles(setup); // of an attempt that was killed
+            }
+            manager = start.start(Membership.ofManager(setup, book, advertise));
             Worker worker = Worker.begin(Membership.ofWorker(setup, book, listeners), manager.credentials());
-            return new Membership(setup, book, listeners, worker, manager, "", advertise);
-        } catch (IOException | RuntimeException e) {
-            manager.close();
+            return new Membership(setup, book, listeners, worker, manager, advertise).start();
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            try {
+                if (manager != null) {
+                    manager.close();
+                }
+                if (!wasThere) {
+                    removeFiles(setup);
+                }
+            } catch (IOException second) {
+                e.addSuppressed(second);
+            }
             throw e;
         }
+    }
+
+    private static void removeFiles(Membership.Setup setup) throws IOException {
+        ManagerDirectory.remove(setup.directory().resolve(Membership.WORKER));
+        ManagerDirectory.remove(setup.directory().resolve(Membership.MANAGER));
     }
 
     /**
@@ -68,7 +88,7 @@ public final class Memberships {
         Worker worker = Worker.begin(Membership.ofWorker(setup, book, listeners), member);
         try {
             Manager manager = member.isManager() ? member.manage(Membership.ofManager(setup, book, advertise)) : null;
-            return new Membership(setup, book, listeners, worker, manager, "", advertise);
+            return new Membership(setup, book, listeners, worker, manager, advertise).start();
         } catch (IOException | RuntimeException e) {
             worker.close();
             throw e;
@@ -105,21 +125,21 @@ public final class Memberships {
 
     /** Goes on where it was. No manager is needed for it. */
     public static Membership resume(Membership.Setup setup, String advertise) throws IOException {
-        return resume(setup, advertise, Manager::resume);
+        return resume(setup, advertise, _ -> {});
     }
 
     /** Goes on as the only manager: the others are lost for good, and workers if they come back. */
     public static Membership resumeAlone(Membership.Setup setup, String advertise) throws IOException {
-        if (!isManagers(setup.directory())) {
+        Path directory = setup.directory().resolve(Membership.MANAGER);
+        if (!Files.exists(directory)) {
             throw new Refused(
                     "this node is no manager of its swarm: only one that is has what it takes to go on with it");
         }
-        return resume(setup, advertise, Manager::resumeAlone);
-    }
-
-    private static boolean isManagers(Path directory) throws IOException {
-        return Files.exists(directory.resolve(Membership.MANAGER))
-                && Manager.isThere(directory.resolve(Membership.MANAGER));
+        return resume(setup, advertise, node -> {
+            try (var files = new DiskFiles(directory)) {
+                var _ = Survivor.takeOver(files, node);
+            }
+        });
     }
 
     /** Starts a manager. */
@@ -127,25 +147,24 @@ public final class Memberships {
         Manager start(Manager.Setup setup) throws IOException;
     }
 
-    private static Membership resume(Membership.Setup setup, String advertise, Start start) throws IOException {
+    /** Changes a manager's files before it starts. */
+    private interface Preparation {
+        void run(String node) throws IOException;
+    }
+
+    /** The worker comes first, because the manager's log is checked against what the worker has stored. */
+    private static Membership resume(Membership.Setup setup, String advertise, Preparation preparation)
+            throws IOException {
         var book = new AddressBook();
         var listeners = new Listeners();
-        Manager manager = null;
-        String damage = "";
-        if (isManagers(setup.directory())) {
-            try {
-                manager = start.start(Membership.ofManager(setup, book, advertise));
-            } catch (DamagedLog e) {
-                damage = String.valueOf(e.getMessage()); // it goes on as a worker, and says so
-            }
-        }
+        Worker worker = Worker.resume(Membership.ofWorker(setup, book, listeners));
+        var membership = new Membership(setup, book, listeners, worker, null, advertise);
         try {
-            Worker worker = Worker.resume(Membership.ofWorker(setup, book, listeners));
-            return new Membership(setup, book, listeners, worker, manager, damage, advertise);
+            preparation.run(worker.node());
+            membership.resumeManager();
+            return membership.start();
         } catch (IOException | RuntimeException e) {
-            if (manager != null) {
-                manager.close();
-            }
+            membership.close();
             throw e;
         }
     }

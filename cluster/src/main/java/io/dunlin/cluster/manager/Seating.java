@@ -5,33 +5,48 @@ import io.dunlin.cluster.manager.Joining.Member;
 import io.dunlin.cluster.state.NodeView;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A node's part as a manager, which begins and ends as the swarm wants it. One thread settles that; any thread may ask for the manager. */
+/**
+ * A node's part as a manager, which begins and ends as the swarm wants it. With damaged files the node continues as a worker, until the files are whole again or it
+ * gets a new seat. One thread settles that; any thread may call the getters.
+ */
 final class Seating implements Closeable {
+    /** How often damaged files are read again: an operator may have put one back. */
+    private static final Duration RECHECK = Duration.ofSeconds(5);
+
+    private static final Duration REPAIR_SHOWN_FOR = Duration.ofMinutes(5);
+
     private final Supplier<Manager.Setup> setup;
     private final Worker worker;
+    private final UsedSeat usedSeat;
+    private final Host host;
     private volatile @Nullable Manager manager; // written under this
     private boolean isClosed; // under this
+    private volatile @Nullable Damage damage;
+    private volatile @Nullable Repair repair;
+    private int recordedSeat;
 
-    /** What the manager's files have lost; empty: nothing. For the thread that settles. */
-    private String damage;
+    /** @param seat the one that the damaged files belong to, as far as is known; 0 if it is not */
+    private record Damage(DamagedLog finding, int seat, long recheckAt) {}
+
+    private record Repair(String text, long shownUntil) {}
 
     /**
      * Begins with a manager that was started, or with none.
      *
      * @param setup for the next one: the host may have moved since the last
      * @param worker the same node's
-     * @param damage why there is none, where its files have lost something; else empty
      */
-    Seating(Supplier<Manager.Setup> setup, Worker worker, @Nullable Manager manager, String damage) {
-        this.damage = damage;
+    Seating(Supplier<Manager.Setup> setup, Worker worker, UsedSeat usedSeat, @Nullable Manager manager) {
         this.setup = setup;
         this.worker = worker;
+        this.usedSeat = usedSeat;
+        this.host = setup.get().host();
         this.manager = manager;
     }
 
@@ -39,37 +54,104 @@ final class Seating implements Closeable {
         return Optional.ofNullable(manager);
     }
 
+    Optional<DamagedLog> damage() {
+        return Optional.ofNullable(damage).map(Damage::finding);
+    }
+
+    /** Names a damaged file with the remedy, or one that was recently repaired; empty if there is neither. */
+    String trouble() {
+        Optional<DamagedLog> finding = damage();
+        Optional<NodeView> view = worker.view();
+        if (finding.isPresent() && view.isPresent()) {
+            return "this node cannot manage: " + ManagerDirectory.describe(directory(), finding.get(), view.get());
+        }
+        Repair done = repair;
+        return done == null || host.isOver(done.shownUntil()) ? "" : done.text();
+    }
+
+    private Path directory() {
+        return setup.get().directory();
+    }
+
+    /** Starts the manager that the node's files are of, if there is one and they are whole. */
+    void resume() throws IOException {
+        try {
+            ManagerDirectory.Checked checked = ManagerDirectory.check(setup.get(), worker.news());
+            if (!checked.repair().isEmpty()) {
+                repair = new Repair(checked.repair(), host.end(REPAIR_SHOWN_FOR));
+            }
+            if (checked.hasManager()) {
+                begin(Manager.resume(setup.get()));
+            } else {
+                requireUnused(seatInView());
+                damage = null;
+            }
+        } catch (DamagedLog e) {
+            found(e);
+        }
+    }
+
+    private int seatInView() {
+        return worker.view().map(NodeView::seat).orElse(0);
+    }
+
+    private void requireUnused(int seat) throws IOException {
+        if (seat > 0 && seat == usedSeat.read()) {
+            throw new DamagedLog("", "has lost its files");
+        }
+    }
+
+    private void found(DamagedLog finding) throws IOException {
+        Damage before = damage;
+        int seat = before != null && before.seat() > 0 ? before.seat() : Math.max(usedSeat.read(), seatInView());
+        damage = new Damage(finding, seat, host.end(RECHECK));
+    }
+
     /** Becomes a manager, or stops to be one, if what the node has heard says so. */
     void settle(NodeView view) throws IOException {
         Manager now = manager;
         if (now != null && view.seat() != now.seat() && isOutdated(now, view)) {
             end();
-            clear(setup.get().directory());
+            forgetSeat();
+            ManagerDirectory.remove(directory());
+        } else if (now != null && now.leader().isPresent()) { // A manager that knows a leader has stored its vote.
+            recordSeat(now.seat());
         }
-        if (manager == null && view.seat() > 0) {
-            rise();
-            if (!damage.isEmpty()) {
-                throw new IOException("this node cannot manage: " + damage
-                        + (view.managers().size() > 1
-                                ? ". Demote it and promote it again, and it gets everything from the other managers"
-                                : ". It was the only manager: begin again with a backup"));
+        Damage known = damage;
+        if (known != null) {
+            recover(known, view);
+        }
+        if (manager == null && damage == null && view.seat() > 0) {
+            rise(view);
+        }
+    }
+
+    private void recover(Damage known, NodeView view) throws IOException {
+        if (view.seat() == 0 || known.seat() > 0 && view.seat() > known.seat()) {
+            ManagerDirectory.remove(directory()); // Nobody relies on what it has promised from that seat.
+            damage = null;
+        } else if (host.isOver(known.recheckAt())) {
+            found(known.finding());
+            resume();
+            if (damage().filter(each -> each.file().equals(ManagerDirectory.ROOT))
+                            .isPresent()
+                    && view.managers().size() > 1) {
+                rise(view); // The other managers send the root's key, and the log is kept.
             }
         }
     }
 
-    private void rise() throws IOException {
+    private void rise(NodeView view) throws IOException {
         try {
+            if (damage == null) {
+                requireUnused(view.seat());
+            }
             Member member = worker.renew();
             if (member.isManager()) {
                 begin(member.manage(setup.get()));
-                damage = "";
             }
         } catch (DamagedLog e) {
-            damage = String.valueOf(e.getMessage());
-        } catch (IOException e) {
-            if (damage.isEmpty()) {
-                throw e;
-            }
+            found(e);
         }
     }
 
@@ -78,11 +160,26 @@ final class Seating implements Closeable {
         return here.seat() < view.seat() || view.seat() == 0 && !worker.isNeeded(here.seat());
     }
 
+    private synchronized void recordSeat(int seat) throws IOException {
+        if (!isClosed && seat != recordedSeat) {
+            usedSeat.write(seat);
+            recordedSeat = seat;
+        }
+    }
+
+    private synchronized void forgetSeat() throws IOException {
+        if (!isClosed) {
+            usedSeat.remove();
+            recordedSeat = 0;
+        }
+    }
+
     private synchronized void begin(Manager started) throws IOException {
         if (isClosed) {
             started.close();
         } else {
             manager = started;
+            damage = null;
         }
     }
 
@@ -92,18 +189,6 @@ final class Seating implements Closeable {
         manager = null;
         if (ended != null) {
             ended.close();
-        }
-    }
-
-    /** Removes a directory with its files, if it is there. */
-    static void clear(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            try (var files = Files.newDirectoryStream(directory)) {
-                for (Path file : files) {
-                    Files.delete(file);
-                }
-            }
-            Files.delete(directory);
         }
     }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.cluster.consensus.SimulatedManagers.Host;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Role;
-import io.microraft.exception.RaftException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -90,9 +89,9 @@ class ConsensusSimulationTest {
 
         assertThat(operator.isAnswered()).as("%s", managers).isTrue();
         assertThat(clients).allMatch(SimulatedClient::isAnswered, "all is well, and nothing is decided");
-        assertThat(managers.failures).as("but for disks that were full").allMatch(RaftException.class::isInstance);
+        assertThat(managers.failures).isEmpty();
         List<Peer> voting = managers.consensus("m0").quorum().voting();
-        assertThat(voting).hasSameSizeAs(managers.hosts.values());
+        assertThat(voting).as("%s", managers).hasSameSizeAs(managers.hosts.values());
         byte[] first = managers.consensus("m0").state().toBytes();
         for (String id : managers.hosts.keySet()) {
             Consensus each = managers.consensus(id);

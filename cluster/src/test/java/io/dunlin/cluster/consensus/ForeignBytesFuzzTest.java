@@ -25,7 +25,7 @@ class ForeignBytesFuzzTest {
                 .createLogEntryBuilder()
                 .setIndex(5)
                 .setTerm(2)
-                .setOperation(request)
+                .setOperation(Payload.of(request.toBytes()))
                 .build();
         return Messages.encode(
                 SENDER,

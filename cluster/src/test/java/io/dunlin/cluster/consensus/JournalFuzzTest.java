@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Random;
 
 /** Any bytes as a file of records: damaged, or records that are the beginning of the file again. */
 class JournalFuzzTest {
@@ -13,9 +14,9 @@ class JournalFuzzTest {
     void readsAnyFile(byte[] file) {
         try {
             var again = new ByteArrayOutputStream();
-            for (byte[] record : Journal.read("log", file)) {
-                again.writeBytes(Journal.record(record));
-            }
+            var disk = new SimulatedDisk(new Random(1));
+            disk.replace("log", file);
+            new Journal(disk, "log").scan((_, record) -> again.writeBytes(Journal.record(record)));
             assertThat(again.toByteArray()).isEqualTo(Arrays.copyOf(file, again.size()));
         } catch (DamagedLog e) {
             assertThat(e).hasMessageStartingWith("log is damaged at byte ");

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class JournalTest {
@@ -20,9 +22,23 @@ class JournalTest {
     }
 
     private static List<String> read(byte[] file) throws IOException {
-        return Journal.read("log", file).stream()
-                .map(record -> new String(record, StandardCharsets.UTF_8))
-                .toList();
+        var disk = new SimulatedDisk(new Random(1));
+        disk.replace("log", file);
+        var records = new ArrayList<String>();
+        new Journal(disk, "log").scan((_, record) -> records.add(new String(record, StandardCharsets.UTF_8)));
+        return records;
+    }
+
+    @Test
+    void aWholeRecordIsFoundAtAnyDistanceAfterADamagedOne() {
+        for (int length = 65_515; length < 65_530; length++) { // around the end of the first block that is searched
+            var file = new ByteArrayOutputStream();
+            file.writeBytes(Journal.record(new byte[length]));
+            file.writeBytes(Journal.record(new byte[1]));
+            byte[] damaged = file.toByteArray();
+            damaged[100] ^= 1;
+            assertThatThrownBy(() -> read(damaged)).isInstanceOf(DamagedLog.class);
+        }
     }
 
     @Test

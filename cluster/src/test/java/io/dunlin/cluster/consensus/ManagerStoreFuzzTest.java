@@ -3,21 +3,20 @@ package io.dunlin.cluster.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.microraft.persistence.RestoredRaftState;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Random;
 
 /**
- * Any bytes as one of a manager's files, beside two that are as they should be: damaged, or a state that is restored the same again. The first byte says which file. Its
+ * Any bytes as one of a manager's files, beside two that are as they should be: damaged, or a log without gaps. The first byte says which file. Its
  * records have the right sums, as the disk's mistakes are {@link JournalFuzzTest}'s.
  */
 class ManagerStoreFuzzTest {
-    private static final String[] NAMES = {ManagerStore.VOTE, ManagerStore.LOG, ManagerStore.SNAPSHOT};
+    private static final String[] NAMES = {Vote.FILE, StoredLog.LOG, StoredLog.SNAPSHOT};
 
     private static SimulatedDisk ofOneManager() throws IOException {
         var files = new SimulatedDisk(new Random(1));
-        new ManagerStore(files, "s1").begin(new Peer("m1", 1), 3, 7, new byte[] {1, 2, 3});
+        new ManagerStore(files, "s1", 0).begin(new Peer("m1", 1), 3, 7, new byte[] {1, 2, 3});
         return files;
     }
 
@@ -30,11 +29,10 @@ class ManagerStoreFuzzTest {
         SimulatedDisk files = ofOneManager();
         files.replace(name, Journal.record(Arrays.copyOfRange(input, 1, input.length)));
         try {
-            RestoredRaftState restored = new ManagerStore(files, "s1").restore().orElseThrow();
-            byte[] log = files.read(ManagerStore.LOG).orElseThrow();
-            assertThat(new ManagerStore(files, "s1").restore()).isPresent();
-            assertThat(files.read(ManagerStore.LOG)).contains(log);
-            assertThat(restored.getLogEntries()).isNotNull();
+            assertThat(Vote.read(files)).isPresent();
+            var log = new StoredLog(files);
+            assertThat(log.end()).isEqualTo(files.size(StoredLog.LOG));
+            assertThat(log.entriesAfter(0)).allMatch(entry -> entry.getIndex() == log.lastIndex());
         } catch (DamagedLog e) {
             assertThat(e.getMessage()).contains("damaged");
         }

@@ -10,15 +10,15 @@ class ManagerStoreTest {
     @Test
     void aSeatThatCannotBeReadIsDamage() throws Exception {
         var files = new SimulatedDisk(new Random(1));
-        files.replace(ManagerStore.VOTE, Journal.record(new byte[] {0, 0, 0, 1, 's', 0, 0, 0}));
-        assertThatThrownBy(() -> ManagerStore.seat(files)).isInstanceOf(DamagedLog.class);
+        files.replace(Vote.FILE, Journal.record(new byte[] {0, 0, 0, 1, 's', 0, 0, 0}));
+        assertThatThrownBy(() -> Consensus.seat(files)).isInstanceOf(DamagedLog.class);
     }
 
     @Test
     void aSnapshotWithoutPartsIsDamage() throws Exception {
         var files = new SimulatedDisk(new Random(1));
-        new ManagerStore(files, "s1").begin(new Peer("m1", 1), 3, 7, new byte[] {1});
-        files.replace(ManagerStore.SNAPSHOT, Journal.record(new byte[Integer.BYTES]));
-        assertThatThrownBy(() -> new ManagerStore(files, "s1").restore()).isInstanceOf(DamagedLog.class);
+        new ManagerStore(files, "s1", 0).begin(new Peer("m1", 1), 3, 7, new byte[] {1});
+        files.replace(StoredLog.SNAPSHOT, Journal.record(new byte[Integer.BYTES]));
+        assertThatThrownBy(() -> new StoredLog(files)).isInstanceOf(DamagedLog.class);
     }
 }

@@ -1,17 +1,22 @@
 package io.dunlin.cluster.consensus;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 
 /** A disk that forgets in a crash what nobody had it make durable, or part of it, and that fills up. */
 final class SimulatedDisk implements ManagerFiles {
     private final Random random;
     private final Map<String, byte[]> written = new HashMap<>();
     private final Map<String, byte[]> durable = new HashMap<>();
+    private final Set<String> overwritten = new HashSet<>();
     boolean isFull;
 
     /** It says that something is durable, and it is not. */
@@ -24,6 +29,40 @@ final class SimulatedDisk implements ManagerFiles {
     @Override
     public Optional<byte[]> read(String name) {
         return Optional.ofNullable(written.get(name));
+    }
+
+    @Override
+    public byte[] read(String name, long offset, int length) {
+        return Arrays.copyOfRange(read(name).orElseThrow(), (int) offset, (int) offset + length);
+    }
+
+    @Override
+    public long size(String name) {
+        return written.getOrDefault(name, new byte[0]).length;
+    }
+
+    @Override
+    public void replace(String name, Iterator<byte[]> parts) throws IOException {
+        var all = new ByteArrayOutputStream();
+        parts.forEachRemaining(all::writeBytes);
+        replace(name, all.toByteArray());
+    }
+
+    @Override
+    public void overwrite(String name, byte[] content) throws IOException {
+        if (size(name) < content.length) {
+            requireRoom();
+        }
+        written.put(name, content);
+        overwritten.add(name);
+    }
+
+    @Override
+    public void truncate(String name, long size) {
+        read(name).ifPresent(all -> {
+            written.put(name, Arrays.copyOf(all, (int) Math.min(size, all.length)));
+            durable.put(name, written.get(name));
+        });
     }
 
     @Override
@@ -64,9 +103,19 @@ final class SimulatedDisk implements ManagerFiles {
         }
     }
 
+    /** Makes everything durable, as Linux does by itself within half a minute. */
+    void sync() {
+        durable.putAll(written);
+    }
+
     /** What was written last may be there in part, and its last bytes may be wrong. */
     void crash() {
         written.replaceAll((name, all) -> {
+            if (overwritten.contains(name)) {
+                // A lying disk also loses the watermark, which would give it away before any client does.
+                byte[] before = durable.getOrDefault(name, new byte[0]);
+                return isLying ? new byte[0] : random.nextBoolean() ? before : all;
+            }
             int safe = durable.getOrDefault(name, new byte[0]).length;
             int kept = safe + random.nextInt(all.length - safe + 1);
             byte[] left = Arrays.copyOf(all, kept);

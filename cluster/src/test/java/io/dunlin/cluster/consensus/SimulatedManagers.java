@@ -2,6 +2,7 @@ package io.dunlin.cluster.consensus;
 
 import static java.util.Objects.requireNonNull;
 
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
@@ -11,6 +12,7 @@ import io.dunlin.cluster.state.Role;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.testkit.VirtualTime;
 import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.model.message.AppendEntriesRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
@@ -18,7 +20,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,13 +41,19 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedManagers {
     static final String SWARM = "s1";
     static final String NETWORK = "shared";
-    private static final Duration RESTART = Duration.ofSeconds(4);
+
+    /** As often as a node compares its role with the swarm's. */
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    /** Small enough that short histories take snapshots by count and by size, drop entries and split batches. */
+    static final Limits LIMITS = new Limits(60, 4000, 300, 500, 200, 1 << 20);
 
     final Random random;
     final VirtualTime time = new VirtualTime();
     final SimulatedOperator operator = new SimulatedOperator(this, "m0");
     final Map<String, Host> hosts = new TreeMap<>();
-    final List<Throwable> failures = new ArrayList<>();
+    final Set<String> failures = new HashSet<>();
+    int largestBatch;
     double loss;
     private Set<String> part = Set.of();
     long kills;
@@ -168,6 +175,7 @@ final class SimulatedManagers {
     final class Host implements RaftNodeExecutor {
         final String id;
         final SimulatedDisk disk = new SimulatedDisk(random);
+        Consumer<ClusterState> listener = _ -> {};
         private int life;
         private @Nullable Seat seat;
         private @Nullable Consensus consensus;
@@ -215,12 +223,17 @@ final class SimulatedManagers {
                 consensus = Consensus.start(
                         seat,
                         new Consensus.Surroundings(
-                                clock, new Random(random.nextLong()), this, this::send, disk, (_, _) -> {}),
-                        Consensus.config(60, 200));
+                                clock,
+                                new Random(random.nextLong()),
+                                this,
+                                this::send,
+                                disk,
+                                (state, _) -> listener.accept(state)),
+                        LIMITS);
             } catch (DamagedLog e) {
                 throw new UncheckedIOException(id + " has lost something", e);
-            } catch (IOException e) { // its disk is full: whoever runs it tries again
-                retry(RESTART);
+            } catch (IOException e) { // Its disk is too full to take a new seat. Seating tries again as well.
+                retry(RETRY);
             }
         }
 
@@ -244,7 +257,7 @@ final class SimulatedManagers {
         void takeOver() throws IOException {
             life++;
             consensus = null;
-            sit(Survivor.takeOver(disk));
+            sit(Survivor.takeOver(disk, id));
         }
 
         private void retry(Duration absence) {
@@ -257,6 +270,10 @@ final class SimulatedManagers {
         }
 
         private void send(Peer to, byte[] message) {
+            if (Messages.decode(message).message() instanceof AppendEntriesRequest append
+                    && append.getLogEntries().size() > 1) {
+                largestBatch = Math.max(largestBatch, message.length);
+            }
             Host other = hosts.get(to.node());
             if (other == null || isCut(id, to.node())) {
                 return;
@@ -289,14 +306,8 @@ final class SimulatedManagers {
                 if (ofLife != life) {
                     return;
                 }
-                try {
-                    task.run();
-                } catch (RuntimeException e) {
-                    failures.add(e); // an executor's thread outlives it
-                }
-                if (consensus != null && consensus.hasEnded()) {
-                    kill(RESTART); // its disk was full: whoever runs it starts it again
-                }
+                task.run();
+                consensus().flatMap(Consensus::internalError).ifPresent(failures::add);
             });
         }
     }

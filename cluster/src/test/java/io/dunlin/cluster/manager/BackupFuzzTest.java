@@ -11,7 +11,9 @@ class BackupFuzzTest {
     void readsAnyFile(byte[] file) {
         try {
             Backup backup = Backup.read(file);
-            assertThat(backup.toBytes()).isEqualTo(file);
+            byte[] again = backup.toBytes(); // A backup of version 1 gains a checksum.
+            assertThat(again.length - file.length).isIn(0, 32);
+            assertThat(Backup.read(again).toBytes()).isEqualTo(again);
             assertThat(backup.state()).isNotNull();
             assertThat(backup.root()).isNotNull();
         } catch (IOException e) {

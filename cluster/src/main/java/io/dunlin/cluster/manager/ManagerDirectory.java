@@ -1,0 +1,163 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.consensus.Consensus;
+import io.dunlin.cluster.consensus.DamagedLog;
+import io.dunlin.cluster.consensus.DiskFiles;
+import io.dunlin.cluster.consensus.Seat;
+import io.dunlin.cluster.consensus.Survivor;
+import io.dunlin.cluster.identity.Credentials;
+import io.dunlin.cluster.identity.Keys;
+import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.Subject;
+import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.state.NodeView;
+import io.dunlin.cluster.state.Role;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks a manager's files before it starts, repairs what can be derived from the others, and words the remedy for the rest. */
+final class ManagerDirectory {
+    static final String ROOT = "root.pem";
+    private static final String CREDENTIALS = "credentials.pem";
+
+    private ManagerDirectory() {}
+
+    /**
+     * What a check has found.
+     *
+     * @param hasManager false if no manager has ever taken part with these files
+     * @param repair describes a file that was written again; empty if there was none
+     */
+    record Checked(boolean hasManager, String repair) {}
+
+    /**
+     * Checks the files.
+     *
+     * @param news what the node has last heard from any manager
+     * @throws DamagedLog if the manager must not start, also because a file cannot be read
+     */
+    static Checked check(Manager.Setup setup, Optional<News> news) throws DamagedLog {
+        if (!Files.exists(setup.directory())) {
+            return new Checked(false, "");
+        }
+        try (var files = new DiskFiles(setup.directory())) {
+            Optional<Seat> seat = Consensus.seat(files);
+            if (seat.isEmpty()) {
+                return new Checked(false, "");
+            }
+            int number = seat.get().self().seat();
+            long heard = news.filter(each -> each.view().seat() == number)
+                    .map(News::index)
+                    .orElse(0L);
+            Consensus.verify(files, heard);
+            return new Checked(true, checkKeys(files, seat.get(), setup));
+        } catch (DamagedLog e) {
+            throw e;
+        } catch (IOException e) {
+            var unreadable = new DamagedLog("", "cannot be read: " + e);
+            unreadable.initCause(e);
+            throw unreadable;
+        }
+    }
+
+    /**
+     * Checks that a manager whose vote is damaged has everything else.
+     *
+     * @throws Refused if it does not
+     */
+    static void checkWithoutVote(Manager.Setup setup, Optional<News> news) throws IOException {
+        try (var files = new DiskFiles(setup.directory())) {
+            Survivor.verify(
+                    files,
+                    news.filter(each -> each.view().managers().size() == 1)
+                            .map(News::index)
+                            .orElse(1L));
+            var _ = readRoot(files);
+        } catch (DamagedLog e) {
+            throw new Refused("this node cannot continue with the swarm, so use another manager or a backup: in "
+                    + setup.directory() + ", " + e.getMessage());
+        }
+    }
+
+    private static RootAuthority readRoot(DiskFiles files) throws DamagedLog {
+        try {
+            return Roots.read(files).inUse();
+        } catch (IOException e) {
+            throw new DamagedLog(ROOT, "is damaged: " + e.getMessage());
+        }
+    }
+
+    private static String checkKeys(DiskFiles files, Seat seat, Manager.Setup setup) throws DamagedLog {
+        RootAuthority root = readRoot(files);
+        try {
+            var _ = Identity.read(files);
+            return "";
+        } catch (IOException e) {
+            reissue(files, root, seat, setup.host());
+            return setup.directory().resolve(CREDENTIALS) + " was damaged (" + e.getMessage()
+                    + "), and the manager has issued itself a new certificate: check this disk";
+        }
+    }
+
+    /** A manager has the root's key, so its own certificate can be replaced without anybody's help. */
+    private static void reissue(DiskFiles files, RootAuthority root, Seat seat, Host host) throws DamagedLog {
+        try {
+            KeyPair keys = Keys.make(host.random());
+            X509Certificate certificate = root.sign(
+                    Keys.request(keys),
+                    new Subject(seat.swarm(), seat.self().node(), Role.MANAGER),
+                    host.clock().instant(),
+                    RootAuthority.OF_NODE,
+                    host.random());
+            Credentials own = Credentials.of(keys, certificate.getEncoded(), List.of(root.certificatePem()));
+            files.replace(CREDENTIALS, own.toPem().getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException | GeneralSecurityException e) {
+            throw new DamagedLog(CREDENTIALS, "is damaged, and cannot be written again: " + e.getMessage());
+        }
+    }
+
+    /** Names the damaged file by its path, and says what an operator can do. */
+    static String describe(Path directory, DamagedLog damage, NodeView view) {
+        String finding =
+                String.valueOf(damage.getMessage()).substring(damage.file().length());
+        return directory.resolve(damage.file()) + finding + ". " + remedy(damage, view);
+    }
+
+    private static String remedy(DamagedLog damage, NodeView view) {
+        String name = view.name();
+        int managers = view.managers().size();
+        if (managers > 2) {
+            return "Demote it and promote it again, and it gets everything from the other managers: \"overlay-node node"
+                    + " demote " + name + "\", then \"overlay-node node promote " + name + "\" on one of them";
+        }
+        if (managers == 2) {
+            return "The other manager has no quorum without this one: run \"overlay-node swarm init"
+                    + " --force-new-cluster\" there, then \"overlay-node node promote " + name + "\"";
+        }
+        if (damage.isOfVote()) {
+            return "It is the only manager, so \"overlay-node swarm init --force-new-cluster\" on this node continues"
+                    + " with its log";
+        }
+        return "It is the only manager, so restore a backup: \"overlay-node swarm leave --force\", then"
+                + " \"overlay-node swarm restore FILE\"";
+    }
+
+    /** Removes a directory with its files, if it is there. */
+    static void remove(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (var files = Files.newDirectoryStream(directory)) {
+                for (Path file : files) {
+                    Files.delete(file);
+                }
+            }
+            Files.delete(directory);
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.dunlin.cluster.manager;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Role;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node survives damage to its manager's files, names the file, and the remedy that it names works. */
+class DamagedManagerTest {
+    @TempDir
+    private Path directory;
+
+    private LocalHosts hosts;
+    private Membership first;
+
+    @BeforeEach
+    void found() throws IOException {
+        hosts = new LocalHosts(directory, "127.78.37");
+        first = hosts.found("host", 1);
+        create(first, "stored");
+        await(() -> first.news().isPresent());
+    }
+
+    @AfterEach
+    void end() throws IOException {
+        hosts.close();
+    }
+
+    private static void create(Membership node, String network) throws IOException {
+        assertThat(node.change(new Command.CreateNetwork(NetworkEntry.of(network, network))))
+                .isEqualTo(Outcome.DONE);
+    }
+
+    private static void assertManages(Membership node) throws IOException {
+        await(node::trouble, () -> node.manager().isPresent());
+        create(node, "later");
+        assertThat(node.requireManager().find(state -> state.network("stored")).id())
+                .isEqualTo("stored");
+    }
+
+    private Path file(String node, String name) {
+        return directory.resolve(node).resolve("manager").resolve(name);
+    }
+
+    private Membership resumeWithEmpty(Membership node, String name, int place, String file) throws IOException {
+        node.close();
+        Files.write(file(name, file), new byte[0]);
+        return hosts.resume(name, place);
+    }
+
+    private static int voting(Membership node) {
+        return node.manager().map(manager -> manager.quorum().voting().size()).orElse(0);
+    }
+
+    private Membership joinManager(String name, int place) throws IOException {
+        Membership node = hosts.join(name, place, first.requireManager().token(Role.MANAGER), first);
+        await(() -> voting(node) == place && voting(first) == place);
+        await(() -> node.news()
+                .filter(news -> news.view().managers().size() == place)
+                .isPresent());
+        return node;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log", "root.pem"})
+    void theOnlyManagerContinuesAsAWorkerUntilABackupIsRestored(String name) throws IOException {
+        Backup backup = first.requireManager().backup();
+        Membership again = resumeWithEmpty(first, "host", 1, name);
+        assertThat(again.news()).isPresent();
+        assertThat(again.manager()).isEmpty();
+        assertThat(again.trouble()).contains(file("host", name) + " is damaged", "swarm restore FILE");
+        assertThatThrownBy(again::requireManagerLog).hasMessage(again.trouble());
+
+        again.leave(true);
+        assertManages(hosts.put(Memberships.restore(hosts.setup("host", 1), hosts.at(1), backup)));
+    }
+
+    @Test
+    void theOnlyManagerReplacesADamagedVoteByForcingANewCluster() throws IOException {
+        Membership again = resumeWithEmpty(first, "host", 1, "vote");
+        assertThat(again.trouble()).contains(file("host", "vote") + " is damaged", "--force-new-cluster");
+        again.requireManagerLog();
+        again.close();
+        assertManages(hosts.put(Memberships.resumeAlone(hosts.setup("host", 1), hosts.at(1))));
+    }
+
+    @Test
+    void aManagerReplacesItsDamagedCertificateAndSaysSo() throws IOException {
+        Membership again = resumeWithEmpty(first, "host", 1, "credentials.pem");
+        assertManages(again);
+        assertThat(again.trouble()).contains(file("host", "credentials.pem") + " was damaged");
+        assertThat(again.network("stored").id()).isEqualTo("stored"); // over TLS
+    }
+
+    @Test
+    void aManagerWhoseDirectoryIsGoneDoesNotVoteAgainFromItsSeat() throws IOException {
+        joinManager("second", 2);
+        Membership third = joinManager("third", 3);
+        await(() -> Files.exists(directory.resolve("third").resolve("node").resolve("seat")));
+        third.close();
+        ManagerDirectory.remove(file("third", ""));
+        Membership again = hosts.resume("third", 3);
+        assertThat(again.trouble()).contains("has lost its files", "node demote third");
+
+        assertThat(first.change(new Command.SetRole(again.node(), Role.WORKER))).isEqualTo(Outcome.DONE);
+        assertThat(first.change(new Command.SetRole(again.node(), Role.MANAGER)))
+                .isEqualTo(Outcome.DONE);
+        await(() -> voting(again) == 3);
+        assertManages(again);
+        assertThat(again.managerTrouble()).isEmpty();
+    }
+
+    @Test
+    void oneOfTwoManagersComesBackAfterTheOtherForcesANewCluster() throws IOException {
+        Membership again = resumeWithEmpty(joinManager("second", 2), "second", 2, "vote");
+        assertThat(again.trouble()).contains("--force-new-cluster\" there", "node promote second");
+        await(() -> first.quorumTrouble().contains("2 of 2 managers are needed"));
+
+        first.close();
+        Membership alone = hosts.put(Memberships.resumeAlone(hosts.setup("host", 1), hosts.at(1)));
+        assertThat(alone.change(new Command.SetRole(again.node(), Role.MANAGER)))
+                .isEqualTo(Outcome.DONE);
+        await(again::trouble, () -> voting(again) == 2);
+        assertManages(again);
+    }
+
+    @Test
+    void aRestoreThatFailsLeavesNoFiles() throws IOException {
+        Backup backup = first.requireManager().backup();
+        try (var _ = new ServerSocket(LocalHosts.PORT, 1, InetAddress.ofLiteral(hosts.at(2)))) {
+            assertThatThrownBy(() -> Memberships.restore(hosts.setup("other", 2), hosts.at(2), backup))
+                    .hasMessageContaining("cannot listen");
+        }
+        assertThat(directory.resolve("other")).isEmptyDirectory();
+    }
+
+    @Test
+    void anExceptionInAReadReachesTheCallerAsItIs() throws IOException {
+        var thrown = new IllegalStateException("network not found");
+        Manager manager = first.requireManager();
+        assertThatThrownBy(() -> manager.find(_ -> Optional.of(Optional.empty().orElseThrow(() -> thrown))))
+                .isSameAs(thrown);
+        assertManages(first);
+    }
+}
