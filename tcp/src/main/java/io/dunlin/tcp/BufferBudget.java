@@ -129,8 +129,8 @@ public final class BufferBudget {
         basic.addAndGet(-bytes);
     }
 
-    /** Returns whether there is room for another connection, and counts a refusal. */
-    boolean admitsConnection() {
+    /** Returns whether there is room for another connection. If not, that counts as a refused connection. */
+    public boolean admitsConnection() {
         boolean isFull = isFull();
         if (isFull) {
             refused.incrementAndGet();

@@ -45,6 +45,8 @@ final class Receiver {
     /** The window stays closed, and nothing more is acknowledged, until the reader has emptied the buffer. */
     private boolean isPruned;
 
+    private boolean hasRetracted;
+
     /** The reader has peeked at data that it may be about to skip, so nothing can be pruned. */
     private boolean isPeeked;
 
@@ -128,10 +130,13 @@ final class Receiver {
                 && Sequence.isBefore(segment.sequence, Sequence.later(promised, next + 1));
     }
 
-    /** Whether a segment is empty and lies before the window only because a scaled window was rounded down (RFC 7323 section 2.4). */
-    boolean isBehindByRounding(Segment segment) {
+    /**
+     * Whether an empty segment may lie before the window only because the peer numbered it by the edge that it last saw. That edge can be short of what has been accepted: by the rounding of
+     * a scaled window (RFC 7323 section 2.4), or after a retraction. Its acknowledgment has to count, or two such sides would reject each other's forever.
+     */
+    boolean isBehindStaleEdge(Segment segment) {
         int behind = committed - segment.sequence;
-        return segment.length() == 0 && behind > 0 && behind < 1 << shift;
+        return behind > 0 && behind < (hasRetracted ? TcpStack.MOST_WINDOW : 1 << shift);
     }
 
     @Nullable
@@ -192,6 +197,7 @@ final class Receiver {
         }
         limit = Math.clamp(granted, minLimit, limit);
         edge = position() + granted;
+        hasRetracted = true;
         return granted;
     }
 
@@ -269,6 +275,7 @@ final class Receiver {
             next = position + kept;
             edge = next;
             isPruned = true;
+            hasRetracted = true;
             isImmediate = true;
             budget.countPruned();
         } else {

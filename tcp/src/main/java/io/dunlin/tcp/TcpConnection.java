@@ -408,11 +408,16 @@ public final class TcpConnection {
         if (segment.has(TcpHeader.FLAG_RST)) {
             return;
         }
+        if (segment.length() == 0) {
+            challenge(); // limited, because the answer may be outside the peer's window too
+            if (receiver.isBehindStaleEdge(segment) && segment.has(TcpHeader.FLAG_ACK) && isConnected()) {
+                var _ = takeAcknowledgment(segment);
+            }
+            return;
+        }
         receiver.acknowledgeAtOnce();
         if (segment.dataLength > 0 && Sequence.isBefore(segment.sequence, receiver.next())) {
             receiver.take(segment, stack.now()); // to say that it came twice
-        } else if (receiver.isBehindByRounding(segment) && segment.has(TcpHeader.FLAG_ACK) && isConnected()) {
-            var _ = takeAcknowledgment(segment);
         }
     }
 

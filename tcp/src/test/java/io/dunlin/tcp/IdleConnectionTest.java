@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** What a connection takes of the heap while it says nothing. */
 class IdleConnectionTest {
     private static final int CONNECTIONS = 5_000;
-    private static final int MOST_BYTES = 1_200;
+    private static final int MOST_BYTES = ConnectionMemory.OBJECTS;
     private static final byte[] DATA = new byte[100_000];
 
     @Test

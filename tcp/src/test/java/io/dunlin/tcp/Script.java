@@ -42,14 +42,22 @@ final class Script {
     /** What routers have made of its segments, as in {@link Ecn}. */
     int ecn = Ecn.NOT_ECT;
 
+    /** Whether the peer offers window scaling. Its own windows are not shifted. */
+    boolean scalesWindows;
+
     Script() {
-        tcp = new TcpStack(List.of(HOST), 1500, new Random(1), (packet, bytes) -> {
+        this(BufferBudget.ofHeap());
+    }
+
+    Script(BufferBudget budget) {
+        var outlet = new SingleOutlet((packet, bytes) -> {
             var segment = new Segment();
             assertThat(segment.read(Memory.of(packet.toArray(0, bytes)), 20, bytes - 20))
                     .isTrue();
             segment.isMarked = Ecn.of(packet, 0) == Ecn.ECT_0; // of what is sent: whether it may be marked
             sent.add(segment);
         });
+        tcp = new TcpStack(List.of(HOST), 1500, new Random(1), outlet, budget);
         peer = new SegmentWriter(
                 new SingleOutlet((packet, bytes) -> tcp.take(Memory.of(packet.toArray(0, bytes)), bytes, now)));
     }
@@ -64,6 +72,9 @@ final class Script {
         if ((flags & TcpHeader.FLAG_SYN) != 0) {
             writer.u8(TcpHeader.OPTION_MSS).u8(4).u16(1460);
             writer.u8(SegmentOptions.SACK_PERMITTED).u8(2).u8(1).u8(1);
+            if (scalesWindows) {
+                writer.u8(1).u8(SegmentOptions.WINDOW_SCALE).u8(3).u8(0);
+            }
         }
         if (timestamp != 0) {
             writer.u8(1)
@@ -111,6 +122,14 @@ final class Script {
     Segment next() {
         Segment segment = sent.poll();
         return Objects.requireNonNull(segment, "no segment");
+    }
+
+    /** Returns the latest segment of the host, and forgets those before it. */
+    Segment last() {
+        while (sent.size() > 1) {
+            sent.remove();
+        }
+        return next();
     }
 
     int waiting() {

@@ -21,6 +21,9 @@ final class SimulatedPath {
     int marks;
     int lost;
 
+    /** Whether every packet is lost. */
+    boolean isCut;
+
     /**
      * What befalls packets.
      *
@@ -50,8 +53,9 @@ final class SimulatedPath {
         /** When its way to the other host is free. */
         private long free;
 
-        Host(IpAddress address, long seed) {
-            tcp = new TcpStack(List.of(address), 1500, new Random(seed), (packet, bytes) -> send(this, packet, bytes));
+        Host(IpAddress address, long seed, BufferBudget budget) {
+            var outlet = new SingleOutlet((packet, bytes) -> send(this, packet, bytes));
+            tcp = new TcpStack(List.of(address), 1500, new Random(seed), outlet, budget);
         }
 
         void take(byte[] packet) {
@@ -75,15 +79,19 @@ final class SimulatedPath {
     }
 
     SimulatedPath(long seed, Weather weather) {
+        this(seed, weather, BufferBudget.ofHeap(), BufferBudget.ofHeap());
+    }
+
+    SimulatedPath(long seed, Weather weather, BufferBudget leftBudget, BufferBudget rightBudget) {
         this.random = new Random(seed);
         this.weather = weather;
-        this.left = new Host(LEFT, seed + 1);
-        this.right = new Host(RIGHT, seed + 2);
+        this.left = new Host(LEFT, seed + 1, leftBudget);
+        this.right = new Host(RIGHT, seed + 2, rightBudget);
     }
 
     private void send(Host from, Memory packet, int bytes) {
         packets++;
-        if (random.nextDouble() < weather.loss()) {
+        if (isCut || random.nextDouble() < weather.loss()) {
             lost++;
             return;
         }

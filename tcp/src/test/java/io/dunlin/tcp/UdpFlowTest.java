@@ -54,6 +54,25 @@ class UdpFlowTest {
         return ByteBuffer.wrap(text.getBytes(UTF_8));
     }
 
+    @Test
+    void flowsAndTheirQueuesAreChargedToTheBudgetUntilTheyClose() {
+        var budget = new BufferBudget(1 << 20);
+        host.chargeTo(budget);
+        UdpPort port = Objects.requireNonNull(server.open(null, 53, () -> {}));
+        int opened = 0;
+        while (host.openFrom(CLIENT, 1 + opened, SERVER, 53, () -> {}) != null) {
+            opened++;
+            assertThat(port.send(CLIENT, opened, new byte[1000])).isTrue();
+            carry();
+        }
+
+        assertThat(opened).isBetween(500, 2000);
+        assertThat(budget.used()).isBetween(budget.limit() / 2 + 100_000, budget.limit());
+        assertThat(budget.isFull()).as("TCP is still admitted").isFalse();
+        host.closeAll();
+        assertThat(budget.used()).isZero();
+    }
+
     @ParameterizedTest
     @CsvSource({"203.0.113.10, 10.0.0.2", "2001:db8::10, fd00::2"})
     void theServerSeesTheClientAndTheClientGetsItsAnswer(String client, String target) {

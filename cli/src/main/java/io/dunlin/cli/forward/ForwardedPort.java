@@ -1,24 +1,43 @@
 package io.dunlin.cli.forward;
 
 import io.dunlin.cli.outcome.OneLine;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.KernelSendBuffer;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** A port of the host, or a Unix domain socket: each connection to it goes on to a workload. */
 public final class ForwardedPort implements Forwarding {
     private static final int MOST_CONNECTIONS = 1000;
 
+    /** The first buffer of each direction, in bytes. */
+    private static final int SMALL_BUFFER = 1 << 12;
+
+    /** Replaces the first buffer while data keeps filling it and memory is not scarce. */
+    private static final int LARGE_BUFFER = 1 << 14;
+
+    /** The heap that a connection takes here, in bytes: two small buffers, and the stacks and objects of two virtual threads. */
+    private static final int MEMORY = 2 * SMALL_BUFFER + 6144;
+
+    /** Accepting pauses for this long after it has failed, usually for lack of file descriptors. */
+    private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
+
     private final Entrance entrance;
     private final ServerSocketChannel listener;
     private final Way way;
+    private final BufferBudget budget;
     private final Consumer<String> troubles;
     private final Semaphore free = new Semaphore(MOST_CONNECTIONS);
     private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
@@ -27,12 +46,14 @@ public final class ForwardedPort implements Forwarding {
      * Begins to take connections.
      *
      * @param entrance closed with this
+     * @param budget is charged for each connection
      * @param troubles gets a line for each connection that does not get through, from any thread
      */
-    public ForwardedPort(Entrance entrance, Way way, Consumer<String> troubles) {
+    public ForwardedPort(Entrance entrance, Way way, BufferBudget budget, Consumer<String> troubles) {
         this.entrance = entrance;
         this.listener = entrance.listener();
         this.way = way;
+        this.budget = budget;
         this.troubles = troubles;
         Thread.ofVirtual().name("forward").start(this::accept);
     }
@@ -43,20 +64,33 @@ public final class ForwardedPort implements Forwarding {
     }
 
     private void accept() {
+        boolean isFailing = false;
         while (listener.isOpen()) {
             try {
-                SocketChannel client = listener.accept();
-                if (free.tryAcquire()) {
-                    Thread.ofVirtual().name("forwarded").start(() -> lead(client));
-                } else {
-                    client.close();
-                    troubles.accept("more than " + MOST_CONNECTIONS + " connections at a time: refused one");
-                }
+                admit(listener.accept());
+                isFailing = false;
             } catch (IOException e) {
                 if (listener.isOpen()) {
-                    troubles.accept(OneLine.of(e));
+                    if (!isFailing) {
+                        troubles.accept("cannot accept connections: " + OneLine.of(e));
+                    }
+                    isFailing = true;
+                    LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
                 }
             }
+        }
+    }
+
+    private void admit(SocketChannel client) throws IOException {
+        if (!free.tryAcquire()) {
+            client.close();
+            troubles.accept("more than " + MOST_CONNECTIONS + " connections at a time: refused one");
+        } else if (!budget.tryReserve(MEMORY)) {
+            free.release();
+            breakOff(client);
+            troubles.accept("the node's TCP memory is exhausted: refused a connection");
+        } else {
+            Thread.ofVirtual().name("forwarded").start(() -> lead(client));
         }
     }
 
@@ -72,6 +106,7 @@ public final class ForwardedPort implements Forwarding {
             Thread.currentThread().interrupt();
         } finally {
             clients.remove(client);
+            budget.release(MEMORY);
             free.release();
         }
     }
@@ -85,14 +120,45 @@ public final class ForwardedPort implements Forwarding {
             Thread answers = Thread.ofVirtual()
                     .name("forwarded-back")
                     .start(() -> carry(client, workload, () -> {
-                        workload.getInputStream().transferTo(Channels.newOutputStream(client));
+                        copy(workload.getInputStream(), sinkOf(client));
                         client.shutdownOutput();
                     }));
             carry(client, workload, () -> {
-                Channels.newInputStream(client).transferTo(workload.getOutputStream());
+                copy(Channels.newInputStream(client), workload.getOutputStream()::write);
                 workload.shutdownOutput();
             });
             answers.join();
+        }
+    }
+
+    private interface Sink {
+        void write(byte[] data, int at, int bytes) throws IOException;
+    }
+
+    private Sink sinkOf(SocketChannel client) {
+        var sendBuffer = new KernelSendBuffer(budget);
+        OutputStream stream = Channels.newOutputStream(client);
+        return (data, at, bytes) -> {
+            stream.write(data, at, bytes);
+            int size = sendBuffer.wrote(bytes);
+            if (size > 0) {
+                client.setOption(StandardSocketOptions.SO_SNDBUF, size);
+            }
+        };
+    }
+
+    private void copy(InputStream from, Sink to) throws IOException {
+        var buffer = new byte[SMALL_BUFFER];
+        try {
+            for (int bytes = from.read(buffer); bytes >= 0; bytes = from.read(buffer)) {
+                to.write(buffer, 0, bytes);
+                boolean isOutgrown = bytes == SMALL_BUFFER && buffer.length == SMALL_BUFFER;
+                if (isOutgrown && !budget.isUnderPressure() && budget.tryReserve(LARGE_BUFFER - SMALL_BUFFER)) {
+                    buffer = new byte[LARGE_BUFFER];
+                }
+            }
+        } finally {
+            budget.release(buffer.length - SMALL_BUFFER);
         }
     }
 

@@ -3,6 +3,8 @@ package io.dunlin.cli.forward;
 import io.dunlin.cli.outcome.OneLine;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,12 +23,16 @@ public final class ForwardedUdpPort implements Forwarding {
     private static final int MOST_CLIENTS = 1000;
     private static final int LONGEST = 65_535;
 
+    /** The heap that a client takes, in bytes: its port, and the stack and objects of its virtual thread. */
+    private static final int CLIENT_MEMORY = 4096;
+
     /** After that a client's answers no longer find it: as long as Linux's NAT keeps a stream (nf_conntrack_udp_timeout_stream). */
     private static final Duration SILENCE = Duration.ofMinutes(2);
 
     private final DatagramChannel channel;
     private final InetSocketAddress target;
     private final Endpoint endpoint;
+    private final BufferBudget budget;
     private final Consumer<String> troubles;
     private final Map<SocketAddress, OverlayDatagramSocket> clients = new ConcurrentHashMap<>();
 
@@ -41,6 +47,7 @@ public final class ForwardedUdpPort implements Forwarding {
             throws IOException {
         this.target = InetSocketAddress.createUnresolved(target.host(), target.port());
         this.endpoint = endpoint;
+        this.budget = endpoint.socketHost().withTcp(TcpStack::budget);
         this.troubles = troubles;
         this.channel = DatagramChannel.open();
         try {
@@ -87,6 +94,10 @@ public final class ForwardedUdpPort implements Forwarding {
             socket.close();
             throw e;
         }
+        if (!budget.tryReserveFlow(CLIENT_MEMORY)) {
+            socket.close();
+            throw new IOException("the node's memory for connections is exhausted: refused a client");
+        }
         clients.put(client, socket);
         Thread.ofVirtual().name("forwarded-udp").start(() -> answer(client, socket));
         return socket;
@@ -105,6 +116,7 @@ public final class ForwardedUdpPort implements Forwarding {
             }
         } finally {
             clients.remove(client, socket);
+            budget.release(CLIENT_MEMORY);
         }
     }
 

@@ -4,6 +4,7 @@ import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.cli.outcome.OneLine;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
+import io.dunlin.tcp.TcpStack;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -69,6 +70,7 @@ public record ForwardingSpec(
             return new ForwardedPort(
                     listen == null ? Entrance.hidden() : Entrance.at(listen),
                     target == null ? new SocksProxy(overlay) : Way.to(target, overlay),
+                    endpoint.socketHost().withTcp(TcpStack::budget),
                     troubles);
         } catch (IOException e) {
             String todo =

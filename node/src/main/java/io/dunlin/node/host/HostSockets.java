@@ -114,6 +114,11 @@ public final class HostSockets implements Runnable, AutoCloseable {
         });
     }
 
+    /** Where the sockets' owners record failures. */
+    public ErrorLog errors() {
+        return errors;
+    }
+
     /** Whether the thread waits, and would have to be woken. Any thread. */
     public boolean isAsleep() {
         return isAsleep;

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The connection of a trusted load balancer until its PROXY protocol header has named the client. It is reset over a broken header or a late one. On the thread of {@link HostSockets}. */
 final class BalancerConnection implements HostSockets.Owner {
+    /** The most heap that one takes with its channel, in bytes. */
+    static final int MEMORY = ProxyHeader.MOST + 1024;
+
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     /** Takes the connection over when its header is complete. */

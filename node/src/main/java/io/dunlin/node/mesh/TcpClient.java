@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A client's connection, and the one to a backend that it is led on to. What one side breaks off is broken off at the other. On the thread of {@link HostSockets}. */
 final class TcpClient implements HostSockets.Owner {
@@ -29,6 +30,7 @@ final class TcpClient implements HostSockets.Owner {
     private final AtomicBoolean isCarrying = new AtomicBoolean();
 
     private volatile TcpConnection backend;
+    private @Nullable Redial redial;
     private boolean isKeptAlive;
     private boolean isEnded;
 
@@ -63,16 +65,33 @@ final class TcpClient implements HostSockets.Owner {
 
     /** Dials from the node's own address if the backend says nothing to the client's. */
     void dialAgainIfSilent(Entrance entrance, Target target) {
-        passage.sockets().after(SILENCE, () -> {
-            boolean isSilent = !isEnded && passage.overlay().withTcp(_ -> backend.state() == TcpState.SYN_SENT);
+        var retry = new Redial();
+        retry.action = () -> {
+            boolean isSilent = passage.overlay().withTcp(_ -> backend.state() == TcpState.SYN_SENT);
             Optional<TcpConnection> other = isSilent ? entrance.dial(target) : Optional.empty();
             if (other.isPresent()) {
-                abort();
+                abort(passage, backend);
                 backend = other.get();
                 relay.begin();
                 listen();
             }
-        });
+        };
+        redial = retry;
+        passage.sockets().after(SILENCE, retry);
+    }
+
+    /** A timer's task that can let go of its client. Most clients end before it runs, and the budget no longer counts them. */
+    private static final class Redial implements Runnable {
+        private @Nullable Runnable action;
+
+        @Override
+        public void run() {
+            Runnable due = action;
+            action = null;
+            if (due != null) {
+                due.run();
+            }
+        }
     }
 
     /** Something about the backend's connection has changed. Any thread, with the overlay's lock. */
@@ -155,12 +174,13 @@ final class TcpClient implements HostSockets.Owner {
     public void end() {
         if (!isEnded) {
             forget();
-            abort();
+            abort(passage, backend);
             refuse(client);
         }
     }
 
-    private void abort() {
+    /** Resets a backend's connection without calling its owner. */
+    static void abort(Passage passage, TcpConnection backend) {
         passage.overlay().withTcp(_ -> {
             backend.onChange(() -> {});
             backend.abort();
@@ -183,6 +203,9 @@ final class TcpClient implements HostSockets.Owner {
 
     private void forget() {
         isEnded = true;
+        if (redial != null) {
+            redial.action = null;
+        }
         key.cancel();
         ended.accept(this);
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class TcpPort extends HostPort implements HostSockets.Owner {
     private static final int BACKLOG = 1024;
 
-    /** One port has no more at a time, as each takes two KB and a descriptor. Others wait until one ends. */
+    /** One port has no more at a time, as each takes a descriptor. Others wait until one ends. The node's budget may refuse clients earlier. */
     private static final int MOST_CONNECTIONS = 50_000;
 
     /** The port rests for so long after the system refused a connection for want of memory or descriptors. */
@@ -81,7 +81,7 @@ final class TcpPort extends HostPort implements HostSockets.Owner {
                 lead(client);
             }
         } catch (IOException e) {
-            // no descriptor is free, most often
+            sockets.errors().record("accepting at published port " + number(), e); // usually out of descriptors
         }
         rest();
     }
@@ -103,13 +103,31 @@ final class TcpPort extends HostPort implements HostSockets.Owner {
             var caller = new Caller(
                     (InetSocketAddress) client.getRemoteAddress(), (InetSocketAddress) client.getLocalAddress());
             if (port.options().trusts(IpAddress.of(caller.client().getAddress()))) {
-                clients.add(new BalancerConnection(sockets, client, caller, this::leadBalanced, clients::remove));
+                awaitHeader(client, caller);
             } else {
                 lead(client, caller, new byte[0]);
             }
         } catch (IOException e) {
             TcpClient.refuse(client);
         }
+    }
+
+    private void awaitHeader(SocketChannel client, Caller balancer) throws IOException {
+        if (!passage.budget().tryReserve(BalancerConnection.MEMORY)) {
+            TcpClient.refuse(client);
+            return;
+        }
+        try {
+            clients.add(new BalancerConnection(sockets, client, balancer, this::leadBalanced, this::headerEnded));
+        } catch (IOException | RuntimeException e) {
+            passage.budget().release(BalancerConnection.MEMORY);
+            throw e;
+        }
+    }
+
+    private void headerEnded(HostSockets.Owner balancer) {
+        clients.remove(balancer);
+        passage.budget().release(BalancerConnection.MEMORY);
     }
 
     private void leadBalanced(SocketChannel client, Caller caller, byte[] begun) {
@@ -126,7 +144,7 @@ final class TcpPort extends HostPort implements HostSockets.Owner {
         byte[] header = ProxyHeader.of(port.options().proxy(), caller);
         byte[] first = Arrays.copyOf(header, header.length + begun.length);
         System.arraycopy(begun, 0, first, header.length, begun.length);
-        if (target == null || !lead(client, caller.client(), first, target)) {
+        if (target == null || !passage.budget().admitsConnection() || !lead(client, caller.client(), first, target)) {
             TcpClient.refuse(client);
         }
     }
@@ -139,7 +157,13 @@ final class TcpPort extends HostPort implements HostSockets.Owner {
         if (backend.isEmpty()) {
             return false;
         }
-        var led = new TcpClient(passage, client, first, backend.get(), clients::remove);
+        TcpClient led;
+        try {
+            led = new TcpClient(passage, client, first, backend.get(), clients::remove);
+        } catch (IOException | RuntimeException e) {
+            TcpClient.abort(passage, backend.get()); // nobody else would ever close it
+            throw e;
+        }
         clients.add(led);
         if (asClient.isPresent()) {
             led.dialAgainIfSilent(entrance, target);

@@ -1,8 +1,10 @@
 package io.dunlin.tcp.sockets;
 
+import io.dunlin.tcp.KernelSendBuffer;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
 import java.io.IOException;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -12,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries bytes both ways between a socket of the operating system, which does not block, and a connection on an overlay. Each side is read only as far as the other takes it, and the end
- * of one direction is passed on alone. For one thread.
+ * of one direction is passed on alone. Not thread-safe.
+ *
+ * <p>The relay keeps no data of an established connection: what the socket does not take stays in the connection's buffer, where the node's budget counts it and can reclaim it.
  */
 public final class SocketRelay {
     /** One relay fills the buffer so often each way before others have their turn. */
@@ -24,8 +28,14 @@ public final class SocketRelay {
     /** More of the socket than that waits until the connection is established. */
     private static final int MOST_EARLY = 1 << 14;
 
+    /** The heap taken by the relay, its owner, the channel and its selection key, in bytes. */
+    private static final int OBJECTS = 1100;
+
+    private static final int NOT_PEEKED = -1;
+
     private final SocketHost host;
     private final SocketChannel socket;
+    private final KernelSendBuffer sendBuffer;
 
     /**
      * What goes to the connection before it is established, so that it leaves with the last word of the handshake. It is kept until then, as another connection may have to take this one's
@@ -39,8 +49,11 @@ public final class SocketRelay {
     /** Whether the socket ended before the connection was established; under the host's lock. */
     private boolean isEndOwed;
 
-    /** What the socket has no room for; null: nothing. */
-    private @Nullable ByteBuffer rest;
+    /** How much of the last peek the socket has taken. It is skipped when the host's lock is next held, which saves taking the lock once more. */
+    private int delivered = NOT_PEEKED;
+
+    /** Whether the socket took less than it was offered, and has not become ready since. */
+    private boolean isSocketFull;
 
     /** Whether the last read took all that the connection will say until it changes. */
     private boolean isReadOut;
@@ -69,6 +82,7 @@ public final class SocketRelay {
     public SocketRelay(SocketHost host, SocketChannel socket, byte[] first) {
         this.host = host;
         this.socket = socket;
+        this.sendBuffer = new KernelSendBuffer(host.tcp().budget());
         this.early = first;
     }
 
@@ -80,6 +94,7 @@ public final class SocketRelay {
     /** The socket has become ready. */
     public void ready() {
         isSocketRead = false;
+        isSocketFull = false;
     }
 
     /** Whether there may be something to carry that the connection has, after a change of it. For whoever has the lock of its host: most changes are acknowledgments. */
@@ -97,21 +112,21 @@ public final class SocketRelay {
      * @return whether that was all there is to carry
      */
     public boolean answer(TcpConnection connection, byte[] buffer) {
-        int bytes = connection.available();
-        boolean isAnswer = rest == null && bytes > 0 && bytes <= buffer.length && !connection.isEnded();
+        int available = connection.available();
+        boolean isAnswer = !isSocketFull && available > 0 && available <= buffer.length && !connection.isEnded();
         if (!isAnswer || connection.state() == TcpState.CLOSED || isEndOwed) {
             return false;
         }
-        var data = ByteBuffer.wrap(buffer, 0, connection.read(buffer, 0, bytes));
+        int bytes = connection.peek(buffer, 0, buffer.length);
+        var data = ByteBuffer.wrap(buffer, 0, bytes);
         try {
-            var _ = socket.write(data);
+            var _ = send(data);
         } catch (IOException e) {
-            // the next to carry finds out
+            return false; // carry() meets the same failure, and ends the relay
+        } finally {
+            connection.skip(data.position());
         }
-        if (data.hasRemaining()) {
-            rest = ByteBuffer.wrap(Arrays.copyOfRange(buffer, data.position(), bytes));
-        }
-        return rest == null && !(isWaitingForRoom && connection.room() > 0);
+        return connection.available() == 0 && !(isWaitingForRoom && connection.room() > 0);
     }
 
     /**
@@ -123,7 +138,7 @@ public final class SocketRelay {
      */
     public boolean carry(TcpConnection connection, byte[] buffer) throws IOException {
         boolean hasMore = toSocket(connection, buffer);
-        operations = toConnection(connection, buffer) | (rest == null ? 0 : SelectionKey.OP_WRITE);
+        operations = toConnection(connection, buffer) | (isSocketFull ? SelectionKey.OP_WRITE : 0);
         return hasMore;
     }
 
@@ -134,19 +149,12 @@ public final class SocketRelay {
 
     /** Whether both sides have ended, and all was carried. */
     public boolean isOver() {
-        return isSocketOver && isConnectionOver && rest == null;
+        return isSocketOver && isConnectionOver;
     }
 
     private boolean toSocket(TcpConnection connection, byte[] buffer) throws IOException {
         for (int round = 0; round < MOST_ROUNDS; round++) {
-            if (rest != null) {
-                var _ = socket.write(rest);
-                if (rest.hasRemaining()) {
-                    return false;
-                }
-                rest = null;
-            }
-            int bytes = isConnectionOver ? 0 : read(connection, buffer);
+            int bytes = isConnectionOver ? 0 : peek(connection, buffer);
             if (bytes == 0) {
                 return false;
             }
@@ -155,29 +163,47 @@ public final class SocketRelay {
                 var _ = socket.shutdownOutput();
                 return false;
             }
-            var data = ByteBuffer.wrap(buffer, 0, bytes);
-            var _ = socket.write(data);
-            if (data.hasRemaining()) {
-                rest = ByteBuffer.wrap(Arrays.copyOfRange(buffer, data.position(), bytes));
-            } else if (isReadOut) {
+            delivered = send(ByteBuffer.wrap(buffer, 0, bytes));
+            isSocketFull = delivered < bytes;
+            if (isSocketFull || isReadOut) {
                 return false;
             }
         }
         return true;
     }
 
-    private int read(TcpConnection connection, byte[] buffer) throws IOException {
+    private int send(ByteBuffer data) throws IOException {
+        int sent = socket.write(data);
+        int size = sendBuffer.wrote(sent);
+        if (size > 0) {
+            socket.setOption(StandardSocketOptions.SO_SNDBUF, size);
+        }
+        return sent;
+    }
+
+    /** Returns how many bytes there are for the socket now; -1 at the end of the stream. */
+    private int peek(TcpConnection connection, byte[] buffer) throws IOException {
         host.lock();
         try {
-            int bytes = connection.read(buffer, 0, buffer.length);
+            skipDelivered(connection);
+            int bytes = connection.peek(buffer, 0, isSocketFull ? 0 : buffer.length);
             boolean isClosed = connection.state() == TcpState.CLOSED;
-            if (bytes == 0 && isClosed) { // in one look: an end that comes between two would pass for a break
+            // In one look: an end that comes between two would pass for a break
+            if (bytes == 0 && isClosed && connection.available() == 0) {
                 throw broken();
             }
-            isReadOut = connection.available() == 0 && !connection.isEnded() && !isClosed;
+            isReadOut = bytes < buffer.length && !connection.isEnded() && !isClosed;
             return bytes;
         } finally {
             host.unlock();
+        }
+    }
+
+    /** With the host's lock. */
+    private void skipDelivered(TcpConnection connection) {
+        if (delivered != NOT_PEEKED) {
+            connection.skip(delivered);
+            delivered = NOT_PEEKED;
         }
     }
 
@@ -187,7 +213,7 @@ public final class SocketRelay {
 
     /** Returns whether to wait for more of the socket. */
     private int toConnection(TcpConnection connection, byte[] buffer) throws IOException {
-        int room = isSocketOver && early == null ? 0 : room(connection);
+        int room = isSocketOver && early == null && delivered == NOT_PEEKED ? 0 : room(connection);
         for (int round = 0; round < MOST_ROUNDS && !isSocketOver && !isSocketRead; round++) {
             if (room == 0) {
                 return 0; // until the other side has taken some
@@ -206,13 +232,15 @@ public final class SocketRelay {
     private int room(TcpConnection connection) throws IOException {
         host.lock();
         try {
-            if (isConnectionOver && rest == null && connection.state() == TcpState.CLOSED) {
+            skipDelivered(connection);
+            if (isConnectionOver && connection.state() == TcpState.CLOSED) {
+                socket.close(); // the stream was complete before the reset, so the kernel is to deliver what it has
                 throw broken();
             }
             if (early != null) {
                 begin(connection, early);
             }
-            return look(connection);
+            return isSocketOver && early == null ? 0 : look(connection);
         } finally {
             host.unlock();
         }
@@ -229,6 +257,7 @@ public final class SocketRelay {
                 connection.end();
             }
         }
+        connection.chargeOverhead(OBJECTS + (early == null ? 0 : bytes.length));
     }
 
     /** Returns how much the connection takes. With the host's lock. */
@@ -257,12 +286,14 @@ public final class SocketRelay {
                 }
                 return 0;
             }
-            int taken = connection.write(buffer, 0, bytes);
+            int taken = connection.addGranted(buffer, 0, bytes);
+            connection.transmit();
             if (early != null) {
                 int before = early.length;
                 early = Arrays.copyOf(early, before + bytes);
                 System.arraycopy(buffer, 0, early, before, bytes);
                 earlyTaken = before + taken;
+                connection.chargeOverhead(OBJECTS + early.length);
             }
             return look(connection);
         } finally {

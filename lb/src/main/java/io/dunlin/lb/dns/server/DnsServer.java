@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ public final class DnsServer implements AutoCloseable {
 
     /** How long a connection may be without a query (RFC 7766 section 6.2.3). */
     private static final long IDLE_NANOS = 10_000_000_000L;
+
+    /** Accepting pauses for this long after it has failed, usually for lack of file descriptors. */
+    private static final long ACCEPT_BACKOFF_NANOS = 100_000_000L;
 
     private final DatagramChannel datagrams;
     private final ServerSocket listener;
@@ -158,7 +162,9 @@ public final class DnsServer implements AutoCloseable {
                 connections.add(connection);
                 Thread.ofVirtual().name("dunlin-dns-connection").start(() -> serve(connection));
             } catch (IOException e) {
-                // it is closed, or the peer was sooner gone than accepted
+                if (!isClosed) {
+                    LockSupport.parkNanos(ACCEPT_BACKOFF_NANOS); // queries over UDP are still answered
+                }
             }
         }
     }

@@ -1,0 +1,333 @@
+package io.dunlin.tcp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.tcp.SimulatedPath.Weather;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Many connections share a small budget, on virtual time. The near host has the budget under test. */
+class BufferBudgetSimulationTest {
+    private static final int LIMIT = 4 << 20;
+    private static final long ALL = Long.MAX_VALUE;
+    private static final Weather LAN = new Weather(100_000, 1_000_000_000, 50_000_000, 0, 0, 0, 0);
+
+    private record Pair(Talker near, Talker far) {}
+
+    private static final class Lab {
+        final BufferBudget budget;
+        final SimulatedPath path;
+        final TcpListener listener;
+        final byte[] buffer = new byte[1 << 16];
+        long peak;
+
+        Lab() {
+            this(1, LAN, new BufferBudget(LIMIT), new BufferBudget(1L << 30));
+        }
+
+        Lab(long seed, Weather weather, BufferBudget near, BufferBudget far) {
+            budget = near;
+            path = new SimulatedPath(seed, weather, near, far);
+            listener = Objects.requireNonNull(path.right.tcp.listen(null, 80, 5, () -> {}));
+        }
+
+        Pair connect() {
+            TcpConnection dialed = Objects.requireNonNull(path.left.tcp.connect(SimulatedPath.RIGHT, 80, 0, () -> {}));
+            path.left.arm();
+            var accepted = new ArrayList<TcpConnection>();
+            until(() -> {
+                TcpConnection next = listener.accept();
+                return next != null && accepted.add(next);
+            });
+            return new Pair(new Talker(path.left, dialed, buffer), new Talker(path.right, accepted.getFirst(), buffer));
+        }
+
+        /** Returns the virtual nanoseconds that it took. */
+        long until(BooleanSupplier condition) {
+            long began = path.time.now();
+            while (!condition.getAsBoolean()) {
+                if (path.time.now() - began > TimeUnit.HOURS.toNanos(1) || path.packets > 200_000) {
+                    throw new AssertionError("no progress after " + path.packets + " packets");
+                }
+                path.time.step();
+                peak = Math.max(peak, budget.used());
+            }
+            return path.time.now() - began;
+        }
+
+        void pass(Duration time) {
+            path.left.arm();
+            path.right.arm();
+            path.time.pass(time.toNanos());
+            path.left.tcp.at(path.time.now());
+            path.right.tcp.at(path.time.now());
+        }
+
+        long download() {
+            Pair pair = connect();
+            pair.near().readUpTo(ALL);
+            pair.far().write(4_000_000);
+            return until(() -> pair.near().hasReadEnd);
+        }
+
+        long upload() {
+            Pair pair = connect();
+            pair.far().readUpTo(ALL);
+            pair.near().write(4_000_000);
+            return until(() -> pair.far().hasReadEnd);
+        }
+
+        Pair stalledDownload() {
+            Pair pair = connect();
+            pair.near().readUpTo(20_000);
+            pair.far().write(120_000);
+            until(() -> pair.near().read == 20_000);
+            pass(Duration.ofMillis(20));
+            return pair;
+        }
+    }
+
+    @Test
+    void stalledDownloadsLeaveAnotherItsSpeedAndLoseNothing() {
+        var lab = new Lab();
+        long alone = lab.download();
+        var stalled = new ArrayList<Pair>();
+        for (int i = 0; i < 400; i++) { // unchecked, they would hold 50 MB
+            stalled.add(lab.stalledDownload());
+        }
+        lab.pass(Duration.ofMinutes(20)); // longer than any timeout
+
+        assertThat(lab.budget.isUnderPressure()).isTrue();
+        assertThat(lab.budget.stalledConnections()).isEqualTo(400);
+        assertThat(lab.download()).isLessThan(2 * alone);
+        for (Pair pair : stalled) {
+            pair.near().readUpTo(ALL);
+            assertThat(lab.until(() -> pair.near().hasReadEnd)).isLessThan(1_000_000_000L);
+            assertThat(pair.near().read).isEqualTo(120_000);
+        }
+        assertThat(lab.peak).isLessThanOrEqualTo(LIMIT);
+        assertThat(lab.budget.stalledConnections()).isZero();
+        assertThat(lab.budget.evictedConnections()).isZero();
+    }
+
+    @Test
+    void stalledUploadsLeaveAnotherItsSpeedAndLoseNothing() {
+        var lab = new Lab();
+        long alone = lab.upload();
+        var stalled = new ArrayList<Pair>();
+        for (int i = 0; i < 200; i++) {
+            stalled.add(lab.connect());
+            stalled.getLast().near().write(200_000);
+            lab.pass(Duration.ofMillis(20));
+        }
+        lab.pass(Duration.ofSeconds(30));
+
+        assertThat(lab.upload()).isLessThan(2 * alone);
+        for (Pair pair : stalled) {
+            pair.far().readUpTo(ALL);
+            lab.until(() -> pair.far().hasReadEnd);
+            assertThat(pair.far().read).isEqualTo(200_000);
+        }
+        assertThat(lab.peak).isLessThanOrEqualTo(LIMIT);
+    }
+
+    @Test
+    void idleConnectionsThatAllReceiveAtOnceStayWithinTheLimitAndFinish() {
+        var lab = new Lab();
+        var all = new ArrayList<Pair>();
+        for (int i = 0; i < 300; i++) {
+            all.add(lab.connect());
+        }
+        all.forEach(pair -> pair.far().write(60_000));
+        long end = lab.path.time.now() + Duration.ofSeconds(5).toNanos();
+        lab.until(() -> lab.path.time.now() > end);
+
+        all.forEach(pair -> pair.near().readUpTo(ALL));
+        for (Pair pair : all) {
+            lab.until(() -> pair.near().hasReadEnd);
+            assertThat(pair.near().read).isEqualTo(60_000);
+        }
+        assertThat(lab.peak).isBetween(LIMIT / 4L, (long) LIMIT);
+    }
+
+    @Test
+    void whenNothingIsLeftStalledConnectionsAreResetAndAnActiveOneFinishes() {
+        var lab = new Lab(1, LAN, new BufferBudget(1 << 18), new BufferBudget(1L << 30));
+        var all = new ArrayList<Pair>();
+        while (!lab.budget.isFull()) {
+            all.add(lab.connect());
+        }
+        Pair active = all.removeLast();
+        all.forEach(pair -> pair.far().write(20_000));
+        lab.pass(Duration.ofSeconds(2));
+        assertThat(lab.budget.evictedConnections()).isZero();
+
+        active.far().readUpTo(ALL).write(100_000);
+        active.near().readUpTo(ALL).write(100_000);
+        lab.until(() -> active.near().hasReadEnd && active.far().hasReadEnd);
+        lab.pass(Duration.ofSeconds(15));
+
+        assertThat(List.of(active.near().read, active.far().read)).containsOnly(100_000L);
+        assertThat(lab.peak).isLessThanOrEqualTo((1 << 18) + 8192);
+        assertThat(all.stream().filter(pair -> pair.near().connection.failure() == TcpFailure.RESET))
+                .isNotEmpty()
+                .hasSize((int) lab.budget.evictedConnections());
+    }
+
+    @Test
+    void aFullBudgetRefusesAtOnceAndRecovers() {
+        var far = new BufferBudget(1 << 18);
+        var lab = new Lab(1, LAN, new BufferBudget(LIMIT), far);
+        var all = new ArrayList<Pair>();
+        while (!far.isFull()) {
+            all.add(lab.connect());
+        }
+
+        TcpConnection refused = Objects.requireNonNull(lab.path.left.tcp.connect(SimulatedPath.RIGHT, 80, 0, () -> {}));
+        lab.pass(Duration.ofMillis(1));
+        assertThat(refused.failure()).isEqualTo(TcpFailure.REFUSED);
+        assertThat(lab.path.right.tcp.connect(SimulatedPath.LEFT, 80, 0, () -> {}))
+                .isNull();
+        assertThat(far.refusedConnections()).isEqualTo(2);
+
+        all.forEach(pair -> pair.far().connection.abort());
+        assertThat(lab.connect().near().connection.isConnected()).isTrue();
+    }
+
+    @Test
+    void timeWaitTakesASixteenthAtMost() {
+        var lab = new Lab();
+        for (int i = 0; i < 1000; i++) {
+            Pair pair = lab.connect();
+            pair.near().connection.close();
+            lab.pass(Duration.ofMillis(1));
+            pair.far().connection.close();
+            lab.pass(Duration.ofMillis(1));
+            assertThat(pair.far().connection.state()).isEqualTo(TcpState.CLOSED);
+            assertThat(pair.far().connection.failure()).isNull();
+        }
+        assertThat(lab.budget.used()).isBetween(LIMIT / 17L, LIMIT / 16L);
+        lab.pass(Duration.ofMinutes(2));
+        assertThat(lab.budget.used()).isZero();
+    }
+
+    enum Ending {
+        BOTH_FINISH,
+        ABORT,
+        CLOSE_WITH_UNREAD_DATA,
+        RESET_THEN_READ,
+        RESET_THEN_CLOSE,
+        RESET_THEN_STACK_CLOSES,
+        TIMEOUT_THEN_CLOSE,
+        STACK_CLOSES
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void allMemoryReturnsHoweverAConnectionEnds(Ending ending) {
+        var lab = new Lab();
+        Pair pair = lab.stalledDownload();
+        pair.near().write(200_000);
+        pair.near().connection.keepAlive(true);
+        pair.near().connection.chargeOverhead(1000);
+        lab.pass(Duration.ofSeconds(1));
+        assertThat(lab.budget.used()).isGreaterThan(100_000);
+        if (ending.name().startsWith("RESET")) {
+            pair.far().connection.abort();
+            lab.pass(Duration.ofSeconds(1));
+            assertThat(lab.budget.used()).as("unread data still counts").isGreaterThan(50_000);
+        }
+
+        switch (ending) {
+            case BOTH_FINISH -> {
+                pair.near().readUpTo(ALL);
+                pair.far().readUpTo(ALL);
+                lab.pass(Duration.ofMinutes(2));
+            }
+            case ABORT -> pair.near().connection.abort();
+            case CLOSE_WITH_UNREAD_DATA, RESET_THEN_CLOSE ->
+                pair.near().connection.close();
+            case RESET_THEN_READ -> pair.near().readUpTo(ALL);
+            case TIMEOUT_THEN_CLOSE -> {
+                lab.path.isCut = true;
+                lab.until(() -> pair.near().connection.failure() == TcpFailure.TIMED_OUT);
+                pair.near().connection.close();
+            }
+            case STACK_CLOSES, RESET_THEN_STACK_CLOSES -> lab.path.left.tcp.closeAll();
+        }
+
+        assertThat(lab.budget.used()).isZero();
+        assertThat(lab.budget.stalledConnections()).isZero();
+    }
+
+    @Test
+    void connectionsThatNobodyAcceptedAreReleasedWithTheListener() {
+        var far = new BufferBudget(LIMIT);
+        var lab = new Lab(1, LAN, new BufferBudget(LIMIT), far);
+        TcpConnection dialed = Objects.requireNonNull(lab.path.left.tcp.connect(SimulatedPath.RIGHT, 80, 0, () -> {}));
+        assertThat(dialed.write(lab.buffer, 0, 50_000)).isEqualTo(50_000);
+        lab.pass(Duration.ofSeconds(1));
+        dialed.abort();
+        lab.pass(Duration.ofSeconds(1));
+        assertThat(far.used()).isGreaterThan(50_000);
+
+        lab.listener.close();
+
+        assertThat(far.used()).isZero();
+    }
+
+    /** Both sides are under pressure, send at once, and stall at random. A failure names its seed. */
+    @Test
+    void pruningOnBothSidesInBadWeatherLosesNothing() {
+        long pruned = 0;
+        for (long seed = 1; seed <= (Boolean.getBoolean("dunlin.long") ? 5000 : 100); seed++) {
+            try {
+                pruned += converse(seed);
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed, e);
+            }
+        }
+        assertThat(pruned).isGreaterThan(100);
+    }
+
+    private static long converse(long seed) {
+        var random = new Random(seed);
+        var weather = new Weather(
+                random.nextLong(1, 20_000_000),
+                0,
+                0,
+                random.nextDouble() / 16,
+                random.nextDouble() / 4,
+                random.nextDouble() / 8,
+                0);
+        List<BufferBudget> budgets = List.of(new BufferBudget(LIMIT), new BufferBudget(LIMIT / 8));
+        budgets.forEach(budget -> budget.charge((int) (budget.limit() * 5 / 8), 0));
+        var lab = new Lab(seed, weather, budgets.getFirst(), budgets.getLast());
+        Pair pair = lab.connect();
+        List<Talker> both = List.of(pair.near(), pair.far());
+        int bytes = random.nextInt(1, 300_000);
+        both.forEach(each -> each.write(bytes));
+        for (int i = 0; i < 12; i++) {
+            Talker reader = both.get(random.nextInt(2));
+            reader.readUpTo(reader.read + random.nextInt(1, 1 << random.nextInt(1, 17)));
+            lab.pass(Duration.ofMillis(random.nextInt(1 << random.nextInt(1, 14))));
+        }
+        // One side finishes while the other still does not read
+        for (Talker reader : random.nextBoolean() ? both : both.reversed()) {
+            reader.readUpTo(ALL);
+            lab.until(() -> reader.hasReadEnd);
+            assertThat(reader.read).isEqualTo(bytes);
+        }
+        lab.pass(Duration.ofHours(1));
+        budgets.forEach(budget -> assertThat(budget.used()).isEqualTo(budget.limit() * 5 / 8));
+        return lab.budget.prunedBuffers();
+    }
+}

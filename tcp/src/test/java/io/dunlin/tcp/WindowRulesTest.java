@@ -1,0 +1,157 @@
+package io.dunlin.tcp;
+
+import static io.dunlin.tcp.Script.PEER_FIRST;
+import static io.dunlin.vxlan.wire.TcpHeader.FLAG_ACK;
+import static io.dunlin.vxlan.wire.TcpHeader.FLAG_FIN;
+import static io.dunlin.vxlan.wire.TcpHeader.FLAG_RST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Windows, acknowledgments under memory pressure, and timestamps, segment by segment. */
+class WindowRulesTest {
+    private static final int LIMIT = 16 << 20;
+    private static final int FIRST = PEER_FIRST + 1;
+    private static final int SEGMENT = 1460;
+    private static final int WIDE = 60_000;
+
+    private final BufferBudget budget = new BufferBudget(LIMIT);
+    private final Script script = new Script(budget);
+    private final byte[] buffer = new byte[1 << 16];
+
+    /** Returns a connection under pressure that has received ten segments. */
+    private TcpConnection receiveUnderPressure() {
+        budget.charge(LIMIT / 8 * 5, 0);
+        TcpConnection connection = script.establish(WIDE);
+        for (int i = 0; i < 10; i++) {
+            script.take(FLAG_ACK, FIRST + i * SEGMENT, connection.acknowledgedByPeer(), WIDE, SEGMENT);
+        }
+        return connection;
+    }
+
+    @Test
+    void underPressureDataIsAcknowledgedWhenItIsRead() {
+        TcpConnection connection = receiveUnderPressure();
+        assertThat(script.pass(50).last().acknowledgment).isEqualTo(FIRST + 512);
+
+        assertThat(connection.read(buffer, 0, buffer.length)).isEqualTo(10 * SEGMENT);
+
+        assertThat(script.last().acknowledgment).isEqualTo(FIRST + 10 * SEGMENT);
+    }
+
+    @Test
+    void aStalledReaderClosesItsWindowAndLaterAcknowledgesAWholeSegment() {
+        TcpConnection connection = receiveUnderPressure();
+        int available = connection.available();
+
+        Segment closing = script.pass(150).last();
+        assertThat(closing.window).isZero();
+        assertThat(closing.acknowledgment).isEqualTo(FIRST + 512);
+        assertThat(budget.used() - LIMIT / 8 * 5).isLessThan(4096);
+        assertThat(connection.available()).isGreaterThanOrEqualTo(available);
+        assertThat(script.pass(31_000).next().window).as("a reminder").isZero();
+
+        assertThat(connection.read(buffer, 0, buffer.length)).isEqualTo(512 + SEGMENT);
+        Segment opening = script.next();
+        assertThat(opening.acknowledgment).isEqualTo(FIRST + 512 + SEGMENT);
+        assertThat(opening.window).isGreaterThan(2 * SEGMENT);
+    }
+
+    @Test
+    void dataThatIsBeingRelayedIsNotPruned() {
+        TcpConnection connection = receiveUnderPressure();
+        int peeked = connection.peek(buffer, 0, buffer.length);
+        script.pass(500);
+
+        connection.skip(peeked);
+
+        assertThat(script.last().acknowledgment).isEqualTo(FIRST + 10 * SEGMENT);
+    }
+
+    @Test
+    void provisionalDataAndItsEndStayReadableAfterAReset() {
+        TcpConnection connection = receiveUnderPressure();
+        script.take(FLAG_ACK | FLAG_FIN, FIRST + 10 * SEGMENT, connection.acknowledgedByPeer(), WIDE, 0);
+        assertThat(connection.isEnded()).isFalse();
+
+        script.take(FLAG_RST, FIRST + 10 * SEGMENT + 1, 0, 0, 0).pass(500);
+
+        assertThat(connection.read(buffer, 0, buffer.length)).isEqualTo(10 * SEGMENT);
+        assertThat(connection.read(buffer, 0, buffer.length)).isEqualTo(-1);
+    }
+
+    @Test
+    void outOfOrderDataIsChargedAndGivenBackUnderPressure() {
+        TcpConnection connection = script.establish(WIDE);
+        script.take(FLAG_ACK, FIRST + 60_000, connection.acknowledgedByPeer(), WIDE, 1);
+        assertThat(budget.used()).isGreaterThan(60_000);
+
+        budget.charge(LIMIT / 8 * 5, 0);
+        script.pass(1100);
+
+        assertThat(budget.used() - LIMIT / 8 * 5).isEqualTo(ConnectionMemory.OBJECTS);
+    }
+
+    @Test
+    void roundingAScaledWindowDoesNotLetAPeerFillTheBufferWithoutBound() {
+        script.scalesWindows = true;
+        TcpConnection connection = script.establish(WIDE);
+        for (int i = 0; i < 3000; i++) {
+            script.take(FLAG_ACK, connection.awaited(), connection.acknowledgedByPeer(), WIDE, 127)
+                    .pass(50);
+        }
+        assertThat(script.last().window).isZero();
+        assertThat(connection.available()).isEqualTo(TcpStack.FIRST_WINDOW);
+    }
+
+    @Test
+    void aWriterThatWaitsForTheBudgetIsWoken() {
+        TcpConnection connection = script.establish(WIDE);
+        budget.charge(LIMIT, 0);
+        assertThat(connection.write(buffer, 0, 100)).isZero();
+        connection.onChange(() -> connection.write(buffer, 0, 100));
+        script.pass(1000).isSilent();
+
+        budget.charge(-LIMIT, 0);
+
+        assertThat(script.pass(100).next().dataLength).isEqualTo(100);
+    }
+
+    /** RFC 9293 section 3.8.6.2.1, rule 4. */
+    @Test
+    void whatFitsASmallWindowIsSentAfterTheOverrideTimeout() {
+        TcpConnection connection = script.establish(WIDE);
+        int first = connection.acknowledgedByPeer();
+        script.take(FLAG_ACK, FIRST, first, 500, 0);
+        assertThat(connection.write(buffer, 0, 5000)).isEqualTo(5000);
+        script.isSilent();
+
+        for (int i = 0; i < 10 && script.waiting() == 0; i++) { // further acknowledgments do not postpone it
+            script.take(FLAG_ACK, FIRST, first, 500, 0).pass(100);
+        }
+
+        Segment sent = script.next();
+        assertThat(sent.sequence).isEqualTo(first);
+        assertThat(sent.dataLength).isEqualTo(500);
+        script.take(FLAG_ACK, FIRST, first + 500, 500, 0).isSilent();
+    }
+
+    /** RFC 7323 section 5.5. */
+    @Test
+    void aTimestampThatLooksOldIsAcceptedOnlyAfter24IdleDays() {
+        script.timestamp = 1000;
+        TcpConnection connection = script.establish(WIDE);
+        script.timestamp += (int) Duration.ofDays(25).toMillis(); // the sign of the difference wraps
+
+        script.pass(Duration.ofDays(23).toMillis()).take(FLAG_ACK, FIRST, connection.acknowledgedByPeer(), WIDE, 5);
+        assertThat(connection.available()).isZero();
+
+        script.pass(Duration.ofDays(2).toMillis()).take(FLAG_ACK, FIRST, connection.acknowledgedByPeer(), WIDE, 5);
+        assertThat(connection.available()).isEqualTo(5);
+
+        script.timestamp--;
+        script.take(FLAG_ACK, FIRST + 5, connection.acknowledgedByPeer(), WIDE, 5);
+        assertThat(connection.available()).as("PAWS applies again").isEqualTo(5);
+    }
+}
