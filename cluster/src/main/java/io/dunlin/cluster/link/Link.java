@@ -90,7 +90,7 @@ public final class Link implements Closeable {
     }
 
     /** What the other side shows; empty: nothing. */
-    Optional<X509Certificate> certificate() {
+    public Optional<X509Certificate> certificate() {
         try {
             return Optional.of((X509Certificate) socket.getSession().getPeerCertificates()[0]);
         } catch (SSLPeerUnverifiedException e) {
