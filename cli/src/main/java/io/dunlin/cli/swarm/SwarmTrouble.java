@@ -18,16 +18,22 @@ final class SwarmTrouble implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("swarm-trouble").start(() -> {
             try {
                 int looks = 0;
+                boolean isOwnManager = false;
                 while (true) {
                     String trouble = membership.trouble();
                     if (!trouble.isEmpty() && looks++ == LOOKS) {
-                        lines.accept("this node goes on without its swarm's managers: " + trouble
+                        isOwnManager = trouble.equals(membership.managerTrouble());
+                        lines.accept((isOwnManager ? "" : "this node goes on without its swarm's managers: ")
+                                + trouble
                                 + (membership.isRemoved()
                                         ? ". \"overlay-node swarm leave\" ends its part in the swarm"
                                         : ""));
                     } else if (trouble.isEmpty()) {
                         if (looks > LOOKS) {
-                            lines.accept("the swarm's managers are heard again");
+                            lines.accept(
+                                    isOwnManager
+                                            ? "this node's manager has recovered"
+                                            : "the swarm's managers are heard again");
                         }
                         looks = 0;
                     }

@@ -76,7 +76,7 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
     }
 
     /** @param silent the ids of the managers that this one does not hear */
-    static List<Problem> ofQuorum(ClusterState state, Collection<String> silent, boolean hasLeader) {
+    private static List<Problem> ofQuorum(ClusterState state, Collection<String> silent, boolean hasLeader) {
         List<NodeEntry> managers = state.nodes().stream()
                 .filter(each -> each.role() == Role.MANAGER)
                 .toList();
@@ -85,7 +85,8 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
         int needed = managers.size() / 2 + 1;
         int reachable = managers.size() - missing.size();
         var problems = new ArrayList<Problem>();
-        if (reachable < needed) {
+        // A leader steps down when it loses its quorum, so having one is the test.
+        if (!hasLeader && reachable < needed) {
             problems.add(new Problem(
                     Problem.QUORUM,
                     "swarm",
