@@ -39,6 +39,15 @@ public final class AddressBook {
         }
     }
 
+    /**
+     * Enters the address at which this node has found another manager. The entry keeps its age, so it is not spread to other
+     * books, and the manager's own next announcement replaces it.
+     */
+    synchronized void correct(String node, String host, int port) {
+        Place before = places.get(node);
+        places.put(node, new Place(host, port, before == null ? 0 : before.since));
+    }
+
     /** Adopts later entries from another node's book ({@link #toBytes}). */
     synchronized void learn(ByteReader heard) {
         heard.all(in -> {
@@ -63,6 +72,11 @@ public final class AddressBook {
     /** Where managers are reached. */
     public synchronized List<InetSocketAddress> all() {
         return places.values().stream().map(Place::address).toList();
+    }
+
+    /** The nodes that have an entry. */
+    synchronized List<String> nodes() {
+        return List.copyOf(places.keySet());
     }
 
     /** Where other managers are reached. */

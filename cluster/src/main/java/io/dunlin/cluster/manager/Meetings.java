@@ -4,24 +4,34 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
 import io.dunlin.cluster.link.CallLinks;
 import io.dunlin.cluster.link.Calls;
-import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.state.Role;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 
 /** Tells the other managers where this one is, and hears from them where all are: at its start, and again and again, as hosts get other addresses. */
 final class Meetings implements Closeable {
     private static final Duration PAUSE = Duration.ofSeconds(3);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
+    /** A manager that has just been promoted or restarted may miss one round. */
+    private static final int FAILED_ROUNDS = 2;
+
     private final String self;
     private final AddressBook book;
     private final CallLinks calls;
     private final Agreement swarm;
     private final Host host;
+    private final Map<String, Integer> failures = new ConcurrentHashMap<>();
     private final Thread thread;
 
     Meetings(String self, AddressBook book, CallLinks calls, Agreement swarm, Host host) {
@@ -33,36 +43,61 @@ final class Meetings implements Closeable {
         this.thread = Thread.ofVirtual().name("dunlin-meetings").start(this::run);
     }
 
+    /** The other managers that have not answered in the last rounds. A Raft follower has no other way to tell. */
+    Set<String> unreachable() {
+        return failures.entrySet().stream()
+                .filter(each -> each.getValue() >= FAILED_ROUNDS)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
     private void run() {
         try {
             while (true) {
+                forgetFormerManagers();
                 meetAll();
                 host.pause(PAUSE);
             }
-        } catch (IOException e) {
-            // closed, or this manager has ended
+        } catch (InterruptedIOException e) {
+            // closed
         }
     }
 
-    private void meetAll() throws IOException {
-        book.forget(swarm.read(state -> state.nodes().stream()
-                .filter(node -> node.role() == Role.WORKER)
-                .map(NodeEntry::id)
-                .toList()));
+    private void forgetFormerManagers() {
+        List<String> known = book.nodes();
+        try {
+            book.forget(swarm.read(state -> known.stream()
+                    .filter(id -> state.wasRemoved(id)
+                            || state.node(id)
+                                    .filter(node -> node.role() == Role.WORKER)
+                                    .isPresent())
+                    .toList()));
+        } catch (IOException e) {
+            // This manager has stopped, which its supervisor reports. The next round tries again.
+        }
+    }
+
+    private void meetAll() {
+        List<String> others =
+                book.nodes().stream().filter(id -> !id.equals(self)).toList();
+        failures.keySet().retainAll(others);
         try (var all = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (InetSocketAddress each : book.others(self)) {
-                all.execute(() -> meet(each));
+            for (String other : others) {
+                book.find(other).ifPresent(address -> all.execute(() -> meet(other, address)));
             }
         }
     }
 
-    private void meet(InetSocketAddress other) {
+    private void meet(String other, InetSocketAddress address) {
         byte[] question =
                 new ByteWriter().constant(Calls.MEET).bytes(book.toBytes()).toBytes();
         try {
-            book.learn(calls.call(other, question, PATIENCE));
-        } catch (IOException | MalformedBytes e) {
-            // next time, or at its next address
+            book.learn(calls.call(address, question, PATIENCE));
+            failures.remove(other);
+        } catch (Refused | MalformedBytes e) {
+            failures.remove(other); // It answers, but is behind or of another version.
+        } catch (IOException e) {
+            failures.merge(other, 1, (before, one) -> Math.min(before + one, FAILED_ROUNDS));
         }
     }
 

@@ -13,9 +13,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -23,23 +26,24 @@ import javax.net.ssl.SSLContext;
 final class Session implements Closeable {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private final Supplier<Collection<InetSocketAddress>> managers;
+    private final Supplier<List<List<InetSocketAddress>>> managers;
     private final Host host;
     private final Duration patience;
     private final Requests requests;
     private final CallLinks calls;
+    private final Set<InetSocketAddress> failing = ConcurrentHashMap.newKeySet();
 
     /**
      * For one node.
      *
      * @param tls asked for each connection, as certificates are renewed
-     * @param managers where they are now
+     * @param managers where they are now, in tiers: a tier is tried only when all earlier ones have failed
      * @param patience how long a change may take
      */
     Session(
             String node,
             Supplier<SSLContext> tls,
-            Supplier<Collection<InetSocketAddress>> managers,
+            Supplier<List<List<InetSocketAddress>>> managers,
             Host host,
             Duration patience) {
         this.managers = managers;
@@ -66,35 +70,76 @@ final class Session implements Closeable {
         }
     }
 
-    /** Calls one manager after the other, until one answers. */
+    /** Calls one manager after the other, until one answers or the time is up. */
     ByteReader ask(byte[] question, Duration limit) throws IOException {
         long end = host.end(limit);
         while (true) {
-            IOException last = new IOException("no manager is known");
-            List<InetSocketAddress> all = new ArrayList<>(managers.get());
-            Collections.shuffle(all, host.random()); // not all workers go to the same one
-            for (InetSocketAddress manager : all) {
-                try {
-                    return calls.call(manager, question, limit);
-                } catch (Refused e) {
+            try {
+                return askOnce(question, limit);
+            } catch (Refused e) {
+                throw e;
+            } catch (IOException e) {
+                if (host.isOver(end) || Thread.currentThread().isInterrupted()) {
                     throw e;
-                } catch (IOException e) {
-                    if (Thread.currentThread().isInterrupted()) {
-                        throw e; // who closes this node wants no other manager to be asked
-                    }
-                    last = e;
                 }
-            }
-            if (host.isOver(end)) {
-                throw last;
             }
             host.pause(PAUSE);
         }
     }
 
+    /** Calls each manager at most once, until one answers. */
+    ByteReader askOnce(byte[] question, Duration timeout) throws IOException {
+        var reasons = new TreeSet<String>();
+        for (InetSocketAddress manager : candidates()) {
+            try {
+                ByteReader answer = calls.call(manager, question, timeout);
+                failing.remove(manager);
+                return answer;
+            } catch (Refused e) {
+                throw e;
+            } catch (IOException e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    throw e; // who closes this node wants no other manager to be asked
+                }
+                failing.add(manager);
+                reasons.add(reason(manager, e));
+            }
+        }
+        throw new IOException(
+                reasons.isEmpty()
+                        ? "no manager is known: \"overlay-node swarm join MANAGER\" tells this node where one is"
+                        : "no manager answers: " + String.join(", ", reasons));
+    }
+
+    private static String reason(InetSocketAddress manager, IOException failure) {
+        String address = manager.getHostString() + ":" + manager.getPort();
+        String text = failure.getMessage();
+        if (text == null) { // The manager closed the connection.
+            return address + " has no leader, or is behind";
+        }
+        return text.contains(address) ? text : address + " (" + text + ")";
+    }
+
+    /**
+     * Returns the managers in the order in which to try them. Each tier is shuffled, so that workers spread out, and with those last
+     * whose last call failed, because an address that is gone costs a connect timeout.
+     */
+    List<InetSocketAddress> candidates() {
+        Set<InetSocketAddress> last = Set.copyOf(failing);
+        List<InetSocketAddress> all = new ArrayList<>();
+        for (List<InetSocketAddress> tier : managers.get()) {
+            List<InetSocketAddress> ordered = new ArrayList<>(tier);
+            Collections.shuffle(ordered, host.random());
+            ordered.sort(Comparator.comparing(last::contains));
+            all.addAll(ordered);
+        }
+        failing.retainAll(all);
+        return all;
+    }
+
     /** Offers something to one manager after the other, until one takes it. */
     void tell(byte[] offer) throws IOException {
-        for (InetSocketAddress manager : managers.get()) {
+        for (InetSocketAddress manager : candidates()) {
             try {
                 if (calls.call(manager, offer, patience).flag()) {
                     return;

@@ -5,7 +5,6 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
 import io.dunlin.cluster.consensus.DiskFiles;
 import io.dunlin.cluster.identity.Credentials;
-import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.link.Calls;
 import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.manager.Joining.Member;
@@ -17,23 +16,21 @@ import io.dunlin.cluster.state.Outcome;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import javax.net.ssl.SSLContext;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A node's part in its swarm, managers included: it hears from any manager what was decided for it, and keeps that on disk, so that it starts without one. It renews its
  * certificate in time, and also late.
  */
 public final class Worker implements Closeable {
-    private static final String CREDENTIALS = "credentials.pem";
     private static final String NEWS = "news";
     private static final String MANAGERS = "managers";
     private static final String LEVEL = "level";
@@ -45,21 +42,23 @@ public final class Worker implements Closeable {
 
     private static final Duration PAUSE = Duration.ofMillis(500);
 
+    /** Between two rounds over managers that are unreachable or have no leader. */
+    private static final Duration RETRY = Duration.ofMillis(100);
+
     private final Setup setup;
-    private final DiskFiles files;
+    private final WorkerFiles files;
+    private final WorkerCredentials credentials;
+    private final ManagerContact contact;
 
     /** Tells managers this process from another one that runs with a copy of its files. */
     private final long life;
 
     private final Session session;
     private final Thread follower;
-    private volatile Credentials own;
-    private volatile SSLContext tls;
     private volatile Optional<News> news;
-    private volatile String trouble = "";
-    private volatile boolean isRemoved;
+    private volatile String renewalTrouble = "";
     private volatile UnaryOperator<byte[]> answers = _ -> new byte[0];
-    private byte[] managers = new byte[0]; // as the file has them
+    private byte[] delivered = new byte[0]; // the news that the listener got last; confined to the follower
 
     /**
      * What a worker runs on.
@@ -71,24 +70,15 @@ public final class Worker implements Closeable {
      */
     public record Setup(Path directory, AddressBook book, Host host, Duration patience, Consumer<News> listener) {}
 
-    private Worker(Setup setup, DiskFiles files, Credentials own, Optional<News> news) throws IOException {
+    private Worker(Setup setup, WorkerFiles files, WorkerCredentials credentials, Optional<News> news) {
         this.setup = setup;
         this.files = files;
+        this.credentials = credentials;
+        this.contact = new ManagerContact(setup.host());
         this.life = setup.host().random().nextLong();
-        this.own = own;
-        this.tls = tls(own, setup.host().clock());
         this.news = news;
-        this.session =
-                new Session(own.subject().node(), () -> this.tls, setup.book()::all, setup.host(), setup.patience());
+        this.session = new Session(node(), credentials::tls, this::managers, setup.host(), setup.patience());
         this.follower = Thread.ofVirtual().name("dunlin-follower").unstarted(this::follow);
-    }
-
-    private static SSLContext tls(Credentials own, Clock clock) throws IOException {
-        try {
-            return Tls.of(own, clock);
-        } catch (GeneralSecurityException e) {
-            throw new IOException("cannot use this node's certificate", e);
-        }
     }
 
     /** Begins with what the node got when it joined. */
@@ -99,11 +89,11 @@ public final class Worker implements Closeable {
 
     /** Begins with a certificate that the node has already. */
     static Worker begin(Setup setup, Credentials own) throws IOException {
-        var files = new DiskFiles(setup.directory());
-        store(files, own);
-        files.replace(LEVEL, NEWEST_LEVEL); // the node joined with it
-        var worker = new Worker(setup, files, own, Optional.empty());
-        worker.keepManagers();
+        var files = new WorkerFiles(setup.directory(), setup.host());
+        // The credentials come last: their file is what marks the directory as a member's.
+        files.write(LEVEL, NEWEST_LEVEL); // the node joined with it
+        files.write(MANAGERS, setup.book().toBytes());
+        var worker = new Worker(setup, files, WorkerCredentials.create(files, setup.host(), own), Optional.empty());
         worker.follower.start();
         return worker;
     }
@@ -111,24 +101,23 @@ public final class Worker implements Closeable {
     /** Whether a directory has the files of a node that joined a swarm. */
     public static boolean isThere(Path directory) throws IOException {
         try (var files = new DiskFiles(directory)) {
-            return files.read(CREDENTIALS).isPresent();
+            return files.read(WorkerCredentials.FILE).isPresent();
         }
     }
 
     /** Begins again with what its files have, and tells that first: no manager is needed for it. */
     public static Worker resume(Setup setup) throws IOException {
-        var files = new DiskFiles(setup.directory());
-        byte[] pem = files.read(CREDENTIALS)
-                .orElseThrow(() -> new IOException(setup.directory() + " is of no node that joined a swarm"));
+        var files = new WorkerFiles(setup.directory(), setup.host());
+        WorkerCredentials credentials = WorkerCredentials.load(files, setup.host());
         Optional<News> kept = files.read(NEWS).flatMap(Worker::readNews);
         files.read(MANAGERS).ifPresent(bytes -> {
             try {
                 setup.book().learn(new ByteReader(bytes));
             } catch (MalformedBytes e) {
-                // of another version: who has another way to a manager hears it from there
+                // Damaged, or of another version. If that leaves no address, trouble() says so and names the remedy.
             }
         });
-        var worker = new Worker(setup, files, Credentials.read(new String(pem, StandardCharsets.US_ASCII)), kept);
+        var worker = new Worker(setup, files, credentials, kept);
         kept.ifPresent(setup.listener());
         worker.follower.start();
         return worker;
@@ -138,16 +127,21 @@ public final class Worker implements Closeable {
         try {
             return Optional.of(News.read(bytes));
         } catch (MalformedBytes e) {
-            return Optional.empty(); // of another version: managers tell it again
+            return Optional.empty(); // Damaged, or of another version: the managers send it again.
         }
     }
 
-    private static void store(DiskFiles files, Credentials own) throws IOException {
-        try {
-            files.replace(CREDENTIALS, own.toPem().getBytes(StandardCharsets.US_ASCII));
-        } catch (GeneralSecurityException e) {
-            throw new IOException("cannot keep this node's certificate", e);
-        }
+    /** The known addresses: first those of the current managers, then those of nodes that were or may have become one. */
+    private List<List<InetSocketAddress>> managers() {
+        List<InetSocketAddress> current = view().stream()
+                .flatMap(view -> view.managers().stream())
+                .flatMap(id -> setup.book().find(id).stream())
+                .toList();
+        return List.of(
+                current,
+                setup.book().all().stream()
+                        .filter(each -> !current.contains(each))
+                        .toList());
     }
 
     /** Drops the connections from the host's old address. */
@@ -157,12 +151,12 @@ public final class Worker implements Closeable {
 
     /** Whether the swarm has removed this node, for good. */
     boolean isRemoved() {
-        return isRemoved;
+        return contact.isRemoved();
     }
 
     /** This node's id. */
     public String node() {
-        return own.subject().node();
+        return credentials.current().subject().node();
     }
 
     /** What this node has heard last; empty until it has heard from a manager for the first time. */
@@ -175,9 +169,15 @@ public final class Worker implements Closeable {
         return news.map(News::view);
     }
 
-    /** Why it hears nothing from managers, for people; empty: it does. */
+    /**
+     * Says what is wrong: the node reaches no manager, the managers have removed it or do not know it, its certificate
+     * cannot be renewed, or its files cannot be written. Empty if all is well.
+     */
     public String trouble() {
-        return trouble;
+        String lost = contact.trouble();
+        return Stream.of(lost.isEmpty() ? renewalTrouble : lost, files.trouble())
+                .filter(each -> !each.isEmpty())
+                .collect(Collectors.joining("; "));
     }
 
     /**
@@ -216,21 +216,8 @@ public final class Worker implements Closeable {
     }
 
     /** Gets another certificate, and for one that was promoted what it needs to {@linkplain Member#manage manage}. */
-    public synchronized Member renew() throws IOException {
-        IOException last = new IOException("no manager is known");
-        for (InetSocketAddress manager : setup.book().all()) {
-            try {
-                Member member = Joining.renew(
-                        own, manager, setup.host().random(), setup.host().clock());
-                store(files, member.credentials());
-                own = member.credentials();
-                tls = tls(own, setup.host().clock());
-                return member;
-            } catch (IOException e) {
-                last = e;
-            }
-        }
-        throw last;
+    public Member renew() throws IOException {
+        return credentials.renew(session.candidates());
     }
 
     // ------------------------------------------------------------------ what was decided
@@ -238,44 +225,66 @@ public final class Worker implements Closeable {
     private void follow() {
         while (!Thread.currentThread().isInterrupted()) {
             try {
-                if (own.isDue(setup.host().clock().instant())) {
-                    var _ = renew();
-                }
-                if (own.isOfEarlierRoot()) {
-                    var _ = renew();
-                    session.moved(); // managers wait for the new one to be used
-                }
-                hear();
+                boolean isCertified = renewIfDue();
+                hear(isCertified && contact.isEstablished());
                 announceLevel();
-                trouble = "";
+                contact.established();
+                if (!isCertified) {
+                    pause(PAUSE);
+                }
             } catch (Refused e) {
-                isRemoved |= e.isRemoval();
-                trouble = String.valueOf(e.getMessage());
-                pause();
-            } catch (IOException | RuntimeException e) { // also of a manager that is newer, and of who hears the news
-                trouble = String.valueOf(e.getMessage());
-                pause(); // what this node knows holds until it hears more
+                contact.refused(e);
+                pause(PAUSE);
+            } catch (IOException e) {
+                contact.failed(e);
+                pause(RETRY); // what this node knows holds until it hears more
+            } catch (RuntimeException e) { // of a manager that is newer, or of who hears the news
+                contact.failed(e);
+                pause(PAUSE);
             }
         }
     }
 
-    private void pause() {
+    /** Returns false if the certificate needs a renewal that failed. The node follows its managers all the same. */
+    private boolean renewIfDue() {
+        Credentials own = credentials.current();
         try {
-            setup.host().pause(PAUSE);
+            if (own.isDue(setup.host().clock().instant()) || own.isOfEarlierRoot()) {
+                var _ = renew();
+                if (own.isOfEarlierRoot()) {
+                    session.moved(); // managers wait for the new one to be used
+                }
+            }
+            renewalTrouble = "";
+            return true;
+        } catch (IOException e) {
+            renewalTrouble = "cannot renew this node's certificate: " + e.getMessage();
+            return false;
+        }
+    }
+
+    private void pause(Duration time) {
+        try {
+            setup.host().pause(time);
         } catch (IOException e) {
             // closed
         }
     }
 
-    private void hear() throws IOException {
-        byte[] known = view().map(NodeView::digest).orElse(new byte[0]);
-        byte[] question = new ByteWriter()
+    private byte[] watch(byte[] knownDigest) {
+        return new ByteWriter()
                 .constant(Calls.WATCH)
                 .number(news.map(News::index).orElse(0L))
-                .raw(known)
+                .raw(knownDigest)
                 .number(life)
+                .flag(true) // asks for allocations; managers of 0.2.0 ignore it
                 .toBytes();
-        ByteReader answer = session.ask(question, PATIENCE);
+    }
+
+    /** @param mayWait whether to wait for a change; otherwise the manager answers at once, with the whole view */
+    private void hear(boolean mayWait) throws IOException {
+        byte[] known = news.filter(_ -> mayWait).map(News::digest).orElse(new byte[0]);
+        ByteReader answer = session.askOnce(watch(known), PATIENCE);
         byte[] told = answer.raw();
         setup.book().learn(answer);
         keepManagers();
@@ -283,11 +292,18 @@ public final class Worker implements Closeable {
             answer.all(ByteReader::raw).forEach(this::answer);
         }
         if (told.length > 0) {
-            News now = News.read(told);
-            files.replace(NEWS, told);
+            adopt(News.read(told, news));
+        }
+    }
+
+    private void adopt(News now) throws IOException {
+        byte[] bytes = now.toBytes();
+        if (!Arrays.equals(bytes, delivered)) {
+            files.writeEventually(NEWS, bytes);
             news = Optional.of(now);
-            trust(now.view());
+            credentials.trust(now.view().roots());
             setup.listener().accept(now);
+            delivered = bytes;
         }
     }
 
@@ -318,26 +334,12 @@ public final class Worker implements Closeable {
     private void announceLevel() throws IOException {
         if (!Arrays.equals(files.read(LEVEL).orElse(new byte[0]), NEWEST_LEVEL)
                 && change(new Command.SetLevel(node(), ClusterState.NEWEST_LEVEL)) instanceof Outcome.Done) {
-            files.replace(LEVEL, NEWEST_LEVEL);
+            files.writeEventually(LEVEL, NEWEST_LEVEL);
         }
     }
 
-    private void keepManagers() throws IOException {
-        byte[] now = setup.book().toBytes();
-        if (!Arrays.equals(now, managers)) {
-            files.replace(MANAGERS, now);
-            managers = now;
-        }
-    }
-
-    /** Roots are replaced while both are trusted. */
-    private synchronized void trust(NodeView now) throws IOException {
-        Credentials next = own.trust(now.roots());
-        if (!next.roots().equals(own.roots())) {
-            store(files, next);
-            own = next;
-            tls = tls(next, setup.host().clock());
-        }
+    private void keepManagers() {
+        files.writeEventually(MANAGERS, setup.book().toBytes());
     }
 
     @Override

@@ -248,7 +248,9 @@ final class ManagedAddresses implements AddressAuthority {
             expected.add(endpoint);
             List<Address> claimed =
                     addresses.stream().map(IpamAddresses::address).toList();
-            held.put(endpoint, claimed);
+            if (!Holders.isVips(name)) { // A virtual IP belongs to its service, and goes with it.
+                held.put(endpoint, claimed);
+            }
             claim(endpoint, claimed);
         });
     }

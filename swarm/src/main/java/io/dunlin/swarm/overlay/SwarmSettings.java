@@ -2,8 +2,14 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.ipsec.rotation.KeyRing;
+import io.dunlin.ipsec.rotation.KeyRingException;
+import io.dunlin.ipsec.rotation.KeyRingFile;
 import io.dunlin.node.NodeConfig;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** Settings of an overlay node that come from its swarm. */
 public final class SwarmSettings {
@@ -15,6 +21,23 @@ public final class SwarmSettings {
     /** Returns the file of the keys that turn, for nodes that do not name one themselves. */
     public static Path ring(Path directory) {
         return directory.resolve(RING);
+    }
+
+    /**
+     * Returns the same file as {@link #ring}, after deleting it if it is damaged. A swarm node does not depend on it: the
+     * gossip key comes from the managers, and the other nodes supply the data path's keys.
+     *
+     * @param log gets a line if the file is deleted
+     */
+    public static Path usableRing(Path directory, Consumer<String> log) throws IOException {
+        Path ring = ring(directory);
+        try {
+            new KeyRingFile(ring).read().ifPresent(KeyRing::close);
+        } catch (KeyRingException e) {
+            Files.delete(ring);
+            log.accept("discarded the damaged " + e.getMessage() + ". The node gets the keys from the swarm again");
+        }
+        return ring;
     }
 
     /**

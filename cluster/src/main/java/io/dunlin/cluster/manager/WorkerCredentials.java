@@ -1,0 +1,120 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.identity.Credentials;
+import io.dunlin.cluster.identity.Tls;
+import io.dunlin.cluster.manager.Joining.Member;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+
+/** A node's key, certificate and trusted roots, with their file and their renewal. Thread-safe. */
+final class WorkerCredentials {
+    static final String FILE = "credentials.pem";
+
+    private final WorkerFiles files;
+    private final Host host;
+    private volatile Credentials own;
+    private volatile SSLContext tls;
+
+    private WorkerCredentials(WorkerFiles files, Host host, Credentials own) throws IOException {
+        this.files = files;
+        this.host = host;
+        this.own = own;
+        this.tls = tls(own, host);
+    }
+
+    /** Stores the credentials of a node that has just joined. */
+    static WorkerCredentials create(WorkerFiles files, Host host, Credentials own) throws IOException {
+        files.write(FILE, pem(own));
+        return new WorkerCredentials(files, host, own);
+    }
+
+    /** Loads the stored credentials. If the file is damaged, the exception names it and the remedy. */
+    static WorkerCredentials load(WorkerFiles files, Host host) throws IOException {
+        Path file = files.path(FILE);
+        byte[] pem = files.read(FILE)
+                .orElseThrow(() -> new IOException(file.getParent() + " is of no node that joined a swarm"));
+        try {
+            return new WorkerCredentials(files, host, Credentials.read(new String(pem, StandardCharsets.US_ASCII)));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IOException(file + " is damaged (" + e.getMessage() + "): " + remedy(file), e);
+        }
+    }
+
+    /** A manager has a second certificate for the same node, and must not be told to remove the swarm's only state. */
+    private static String remedy(Path file) {
+        Path ofManager =
+                file.resolveSibling(Path.of("..", Membership.MANAGER, FILE)).normalize();
+        return Files.exists(ofManager)
+                ? "copy " + ofManager + " over it"
+                : "remove " + file.getParent()
+                        + ", run \"overlay-node node rm\" for this node on a manager, and join again";
+    }
+
+    private static SSLContext tls(Credentials own, Host host) throws IOException {
+        try {
+            return Tls.of(own, host.clock());
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot use this node's certificate", e);
+        }
+    }
+
+    private static byte[] pem(Credentials own) throws IOException {
+        try {
+            return own.toPem().getBytes(StandardCharsets.US_ASCII);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot encode this node's certificate", e);
+        }
+    }
+
+    Credentials current() {
+        return own;
+    }
+
+    SSLContext tls() {
+        return tls;
+    }
+
+    /** Gets a new certificate from the first of these managers that issues one. */
+    synchronized Member renew(List<InetSocketAddress> managers) throws IOException {
+        IOException last = new IOException("no manager is known");
+        for (InetSocketAddress manager : managers) {
+            Member member;
+            try {
+                member = Joining.renew(own, manager, host.random(), host.clock());
+            } catch (IOException e) {
+                last = e;
+                continue;
+            }
+            Credentials next = member.credentials();
+            if (own.isOfEarlierRoot() || !next.roots().equals(own.roots())) {
+                // Once managers see a certificate of the new root they may retire the old root, which would lock
+                // this node out if it restarted with the old certificate.
+                files.write(FILE, pem(next));
+            }
+            adopt(next);
+            return member;
+        }
+        throw last;
+    }
+
+    /** Trusts these roots from now on. During a CA rotation both the old and the new root are among them. */
+    synchronized void trust(List<String> roots) throws IOException {
+        Credentials next = own.trust(roots);
+        if (!next.roots().equals(own.roots())) {
+            adopt(next);
+        }
+    }
+
+    private void adopt(Credentials next) throws IOException {
+        SSLContext context = tls(next, host);
+        files.writeEventually(FILE, pem(next));
+        own = next;
+        tls = context;
+    }
+}

@@ -1,0 +1,118 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.consensus.DiskFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files in a node's {@code node/} directory. A full disk must not keep the node from following its managers, so a
+ * write that fails is kept in memory, reported, and retried until it succeeds. Thread-safe.
+ */
+final class WorkerFiles implements Closeable {
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    private final Path directory;
+    private final DiskFiles files;
+    private final Host host;
+
+    // Guarded by this.
+    private final Map<String, byte[]> stored = new HashMap<>();
+    private final Map<String, byte[]> pending = new LinkedHashMap<>();
+    private @Nullable Thread retrier;
+    private boolean isClosed;
+
+    private volatile String trouble = "";
+
+    WorkerFiles(Path directory, Host host) throws IOException {
+        this.directory = directory;
+        this.files = new DiskFiles(directory);
+        this.host = host;
+    }
+
+    Path path(String name) {
+        return directory.resolve(name);
+    }
+
+    /** Returns the latest content of a file, including content that still waits for the disk. */
+    synchronized Optional<byte[]> read(String name) throws IOException {
+        byte[] known = pending.getOrDefault(name, stored.get(name));
+        if (known != null) {
+            return Optional.of(known);
+        }
+        Optional<byte[]> content = files.read(name);
+        content.ifPresent(bytes -> stored.put(name, bytes));
+        return content;
+    }
+
+    /** Replaces a file now, for content that must not be used unless it survives a restart. */
+    synchronized void write(String name, byte[] content) throws IOException {
+        if (!Arrays.equals(content, stored.get(name))) {
+            try {
+                files.replace(name, content);
+            } catch (IOException e) {
+                throw new IOException("cannot write " + path(name) + ": " + e.getMessage(), e);
+            }
+            stored.put(name, content);
+        }
+        pending.remove(name);
+    }
+
+    /** Replaces a file now if possible, and otherwise as soon as the disk accepts it. */
+    synchronized void writeEventually(String name, byte[] content) {
+        pending.put(name, content);
+        if (retrier == null && !isClosed && !flush()) {
+            retrier = Thread.ofVirtual().name("dunlin-node-files").start(this::retry);
+        }
+    }
+
+    /** Returns whether nothing is left to write. */
+    private synchronized boolean flush() {
+        String failure = "";
+        for (Map.Entry<String, byte[]> each : List.copyOf(new LinkedHashMap<>(pending).entrySet())) {
+            try {
+                write(each.getKey(), each.getValue());
+            } catch (IOException e) {
+                failure = e.getMessage() + ". The node keeps running and retries; a restart loses the latest changes";
+            }
+        }
+        trouble = failure;
+        if (pending.isEmpty()) {
+            retrier = null;
+        }
+        return pending.isEmpty();
+    }
+
+    private void retry() {
+        try {
+            do {
+                host.pause(RETRY);
+            } while (!flush());
+        } catch (InterruptedIOException e) {
+            // The node is closing.
+        }
+    }
+
+    /** Says which file cannot be written, and why. Empty if all files are up to date. */
+    String trouble() {
+        return trouble;
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        isClosed = true;
+        if (retrier != null) {
+            retrier.interrupt();
+        }
+        files.close();
+    }
+}
