@@ -5,6 +5,7 @@ import io.dunlin.cluster.manager.Joining.Member;
 import io.dunlin.cluster.state.NodeView;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.BindException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -88,6 +89,11 @@ final class Seating implements Closeable {
             }
         } catch (DamagedLog e) {
             found(e);
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            if (e.getCause() instanceof BindException) {
+                throw e; // The port or address is wrong, and the files are fine.
+            }
+            found(new DamagedLog("", "cannot be loaded: " + e));
         }
     }
 
@@ -104,7 +110,7 @@ final class Seating implements Closeable {
     private void found(DamagedLog finding) throws IOException {
         Damage before = damage;
         int seat = before != null && before.seat() > 0 ? before.seat() : Math.max(usedSeat.read(), seatInView());
-        damage = new Damage(finding, seat, host.end(RECHECK));
+        damage = new Damage(finding, seat, host.end(before == null ? Duration.ZERO : RECHECK));
     }
 
     /** Becomes a manager, or stops to be one, if what the node has heard says so. */

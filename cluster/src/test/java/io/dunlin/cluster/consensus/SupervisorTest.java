@@ -6,6 +6,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,6 +82,16 @@ class SupervisorTest {
                 .doesNotContain("a password");
         managers.run(Duration.ofMinutes(11));
         assertThat(managers.consensus("m0").internalError()).isEmpty();
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // The null stands for any bug in a command.
+    void aRequestThatThrowsWhenAppliedIsRefusedAndReported() {
+        var errors = new InternalErrors(() -> 0);
+        var request = new Request("m0", Long.MAX_VALUE, 0, 0, new Command.RemoveService(null));
+        assertThat(ReplicatedState.apply(withNetwork(1).consensus("m0").state(), request, errors))
+                .isInstanceOf(Outcome.Refused.class);
+        assertThat(errors.recent().orElseThrow()).contains("applying RemoveService", "NullPointerException");
     }
 
     @Test

@@ -13,7 +13,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,8 +51,12 @@ class DamagedManagerTest {
     }
 
     private static void assertManages(Membership node) throws IOException {
+        assertManages(node, "later");
+    }
+
+    private static void assertManages(Membership node, String newNetwork) throws IOException {
         await(node::trouble, () -> node.manager().isPresent());
-        create(node, "later");
+        create(node, newNetwork);
         assertThat(node.requireManager().find(state -> state.network("stored")).id())
                 .isEqualTo("stored");
     }
@@ -123,7 +130,10 @@ class DamagedManagerTest {
                 .isEqualTo(Outcome.DONE);
         await(() -> voting(again) == 3);
         assertManages(again);
-        assertThat(again.managerTrouble()).isEmpty();
+        await(again::trouble, () -> again.managerTrouble().isEmpty());
+
+        // A damaged root CA needs no new seat: the other managers have it.
+        assertManages(resumeWithEmpty(again, "third", 3, "root.pem"), "last");
     }
 
     @Test
@@ -148,6 +158,28 @@ class DamagedManagerTest {
                     .hasMessageContaining("cannot listen");
         }
         assertThat(directory.resolve("other")).isEmptyDirectory();
+    }
+
+    @Test
+    void anExceptionDuringAPromotionIsReportedAndRetried() throws IOException {
+        var isBroken = new AtomicBoolean(true);
+        Membership.Setup plain = hosts.setup("second", 2);
+        Host real = plain.host();
+        InstantSource clock = () -> {
+            if (isBroken.get() && Thread.currentThread().getName().equals("dunlin-membership")) {
+                throw new IllegalStateException("no time");
+            }
+            return real.clock().instant();
+        };
+        var host = new Host(clock.withZone(ZoneOffset.UTC), real.nanoClock(), real.pause(), real.random());
+        var setup = new Membership.Setup(plain.name(), plain.directory(), plain.listen(), host, plain.patience());
+        Membership second = hosts.put(
+                Memberships.join(setup, hosts.at(2), first.requireManager().token(Role.WORKER), first.managers()));
+        assertThat(first.change(new Command.SetRole(second.node(), Role.MANAGER)))
+                .isEqualTo(Outcome.DONE);
+        await(second::trouble, () -> second.trouble().contains("no time"));
+        isBroken.set(false);
+        await(second::trouble, () -> voting(second) == 2 && second.trouble().isEmpty());
     }
 
     @Test
