@@ -32,6 +32,11 @@ import picocli.CommandLine.Parameters;
         footer = {"  overlay-node node ls", "  overlay-node node promote host2", "  overlay-node node rm --force host3"
         })
 final class NodeCommand extends CommandGroup {
+    /** Adds the field only when it is set, so that a node of an earlier version understands the rest. */
+    private static ObjectNode forced(ObjectNode request, boolean isForced) {
+        return isForced ? request.put("force", true) : request;
+    }
+
     @Command(
             name = "ls",
             description = "Shows the swarm's nodes, one a line.",
@@ -59,11 +64,23 @@ final class NodeCommand extends CommandGroup {
         /** Returns what to print for a node once it is done. */
         abstract List<String> lines(NodesReply.Node node);
 
+        /** Whether the command took the manager role from this node, as the reply describes it. */
+        boolean endsManagerRole(NodesReply.Node node) {
+            return false;
+        }
+
         @Override
         final Answer ask(ControlClient control) throws IOException {
             var all = new ArrayList<NodesReply.Node>();
             for (String each : nodes) {
-                all.addAll(control.ask(about(each), NodesReply.class, () -> {}).nodes());
+                for (NodesReply.Node node :
+                        control.ask(about(each), NodesReply.class, () -> {}).nodes()) {
+                    all.add(node);
+                    if (endsManagerRole(node)) {
+                        say(node.name() + " may still have the swarm's root CA key. To lock it out as a manager, run"
+                                + " \"overlay-node swarm ca --rotate\" on a remaining manager.");
+                    }
+                }
             }
             return new Answer(
                     new NodesReply(all),
@@ -102,9 +119,14 @@ final class NodeCommand extends CommandGroup {
                     "Makes managers of workers. An odd number of managers is best: with two, each one's end stops all decisions.",
             footer = {"  overlay-node node promote host2 host3"})
     static final class Promote extends OfNodes {
+        @Option(
+                names = {"-f", "--force"},
+                description = "Change the role even if the swarm would lose its quorum.")
+        private boolean isForced;
+
         @Override
         ObjectNode about(String node) {
-            return request("update-node").put("node", node).put("role", "manager");
+            return forced(request("update-node").put("node", node).put("role", "manager"), isForced);
         }
 
         @Override
@@ -115,12 +137,25 @@ final class NodeCommand extends CommandGroup {
 
     @Command(
             name = "demote",
-            description = "Makes workers of managers.",
+            description = {
+                "Makes workers of managers.",
+                "A former manager knows the root CA's key: run \"swarm ca --rotate\" afterwards to lock it out."
+            },
             footer = {"  overlay-node node demote host2"})
     static final class Demote extends OfNodes {
+        @Option(
+                names = {"-f", "--force"},
+                description = "Change the role even if the swarm would lose its quorum.")
+        private boolean isForced;
+
         @Override
         ObjectNode about(String node) {
-            return request("update-node").put("node", node).put("role", "worker");
+            return forced(request("update-node").put("node", node).put("role", "worker"), isForced);
+        }
+
+        @Override
+        boolean endsManagerRole(NodesReply.Node node) {
+            return true;
         }
 
         @Override
@@ -137,6 +172,11 @@ final class NodeCommand extends CommandGroup {
                 "  overlay-node node update --label-add rack=7 --label-rm old host2"
             })
     static final class Update extends OfNodes {
+        @Option(
+                names = {"-f", "--force"},
+                description = "Change the role even if the swarm would lose its quorum.")
+        private boolean isForced;
+
         @Option(names = "--availability", paramLabel = "active|pause|drain", description = "Whether it gets tasks.")
         private @Nullable String availability;
 
@@ -157,7 +197,12 @@ final class NodeCommand extends CommandGroup {
                     .put("role", role);
             labels.forEach(request.putObject("labels")::put);
             without.forEach(request.putArray("withoutLabels")::add);
-            return request;
+            return forced(request, isForced);
+        }
+
+        @Override
+        boolean endsManagerRole(NodesReply.Node node) {
+            return "worker".equalsIgnoreCase(role);
         }
 
         @Override
@@ -168,8 +213,10 @@ final class NodeCommand extends CommandGroup {
 
     @Command(
             name = "rm",
-            description =
-                    "Removes nodes from the swarm for good: their certificates end, all keys turn, and their endpoints' addresses are free.",
+            description = {
+                "Removes nodes from the swarm: their certificates are refused, the gossip and data path keys are rotated, and their addresses are released.",
+                "A node that has ever been a manager knows the root CA's key: run \"swarm ca --rotate\" afterwards to lock it out."
+            },
             footer = {
                 "  overlay-node node rm host3",
                 "  overlay-node node rm --force host3            also if it is up, or a manager"
@@ -177,12 +224,17 @@ final class NodeCommand extends CommandGroup {
     static final class Rm extends OfNodes {
         @Option(
                 names = {"-f", "--force"},
-                description = "Also one that is up, and a manager.")
+                description = "Also a node that is up, and a manager, even if the swarm would lose its quorum.")
         private boolean isForced;
 
         @Override
         ObjectNode about(String node) {
             return request("remove-node").put("node", node).put("force", isForced);
+        }
+
+        @Override
+        boolean endsManagerRole(NodesReply.Node node) {
+            return node.role().equals("manager");
         }
 
         @Override

@@ -19,8 +19,8 @@ final class SwarmTrustCommands {
             name = "ca",
             description = {
                 "Shows the certificate of the swarm's root, on a manager, or replaces the root.",
-                "With --rotate all nodes get new certificates by themselves, and nodes that are off when they come back. After the last one the root before"
-                        + " is worth nothing any more, and neither are join tokens of its time."
+                "With --rotate, earlier join tokens stop working at once, and all nodes get new certificates; a node that is offline gets its own when it returns."
+                        + " After the last one the old root is no longer trusted. Run it after demoting or removing a manager."
             },
             footer = {
                 "  overlay-node swarm ca > root.pem",

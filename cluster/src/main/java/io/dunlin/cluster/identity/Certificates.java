@@ -46,7 +46,28 @@ public final class Certificates {
         return certificate.getSubjectX500Principal().toString();
     }
 
-    static boolean isSignedBy(X509Certificate certificate, X509Certificate root) {
+    /** Returns the digest of a certificate's public key, in the form of a node id. */
+    public static String keyDigest(X509Certificate certificate) {
+        try {
+            return RootAuthority.node(certificate.getPublicKey());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    /** Whether the bytes are a certificate of this root for the same subject and key as the one that was shown. */
+    public static boolean endorses(byte[] endorsement, X509Certificate shown, X509Certificate root) {
+        try {
+            X509Certificate other = Pem.certificate(endorsement);
+            return isSignedBy(other, root)
+                    && other.getSubjectX500Principal().equals(shown.getSubjectX500Principal())
+                    && other.getPublicKey().equals(shown.getPublicKey());
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    public static boolean isSignedBy(X509Certificate certificate, X509Certificate root) {
         if (!certificate.getIssuerX500Principal().equals(root.getSubjectX500Principal())) {
             return false;
         }

@@ -40,9 +40,19 @@ public final class Credentials {
         return new Credentials(keys.getPrivate(), own, rootsOf(roots));
     }
 
-    /** With another key and its certificate, and the same roots. */
-    public Credentials renew(KeyPair keys, X509Certificate other) throws IOException {
-        return new Credentials(keys.getPrivate(), other, roots);
+    /** With another certificate for the same key, and the same roots. */
+    public Credentials renew(X509Certificate other) throws IOException {
+        return new Credentials(key, other, roots);
+    }
+
+    /** Returns the node's key pair. It is kept across renewals, because managers recognize the node by it. */
+    public KeyPair keys() {
+        return new KeyPair(certificate.getPublicKey(), key);
+    }
+
+    /** Returns the digest of the public key, in the form of a node id. */
+    public String keyDigest() {
+        return Certificates.keyDigest(certificate);
     }
 
     /** With other roots, as the managers' state has them now. */
@@ -65,6 +75,7 @@ public final class Credentials {
         if (content.keys().size() != 1 || all.size() < 2) {
             throw new IOException("a node's credentials are its key, its certificate and the swarm's roots");
         }
+        Keys.requirePair(content.keys().getFirst(), all.getFirst());
         return new Credentials(content.keys().getFirst(), all.getFirst(), all.subList(1, all.size()));
     }
 

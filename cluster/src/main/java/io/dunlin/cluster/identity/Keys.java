@@ -4,7 +4,11 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.ProviderException;
 import java.security.SecureRandom;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -24,11 +28,39 @@ public final class Keys {
         return generator.generateKeyPair();
     }
 
+    /** A flipped bit can leave a file that parses, and every handshake would then fail without a reason. */
+    static void requirePair(PrivateKey key, X509Certificate certificate) throws IOException {
+        String mismatch = "the key does not belong to the certificate";
+        try {
+            byte[] message = certificate.getEncoded();
+            var signature = Signature.getInstance(SIGNATURE);
+            signature.initSign(key);
+            signature.update(message);
+            byte[] signed = signature.sign();
+            signature.initVerify(certificate.getPublicKey());
+            signature.update(message);
+            if (!signature.verify(signed)) {
+                throw new IOException(mismatch);
+            }
+        } catch (GeneralSecurityException | ProviderException | IllegalArgumentException e) {
+            throw new IOException(mismatch, e);
+        }
+    }
+
     /** Asks for a certificate (PKCS #10, RFC 2986). Whoever signs it decides what it says. */
     public static byte[] request(KeyPair keys) throws GeneralSecurityException {
+        return request(keys, new JcaContentSignerBuilder(SIGNATURE));
+    }
+
+    /** Makes the same request, signed with this source of randomness. */
+    public static byte[] request(KeyPair keys, SecureRandom random) throws GeneralSecurityException {
+        return request(keys, new JcaContentSignerBuilder(SIGNATURE).setSecureRandom(random));
+    }
+
+    private static byte[] request(KeyPair keys, JcaContentSignerBuilder signer) throws GeneralSecurityException {
         try {
             return new JcaPKCS10CertificationRequestBuilder(new X500Name("CN=node"), keys.getPublic())
-                    .build(new JcaContentSignerBuilder(SIGNATURE).build(keys.getPrivate()))
+                    .build(signer.build(keys.getPrivate()))
                     .getEncoded();
         } catch (IOException | OperatorCreationException e) {
             throw new GeneralSecurityException("cannot ask for a certificate", e);

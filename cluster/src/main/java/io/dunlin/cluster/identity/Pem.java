@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -30,8 +31,12 @@ final class Pem {
      */
     record Content(List<PrivateKey> keys, List<X509Certificate> certificates) {}
 
-    static String of(X509Certificate certificate) throws GeneralSecurityException {
-        return text(new PemObject(CERTIFICATE, certificate.getEncoded()));
+    static String of(X509Certificate certificate) {
+        try {
+            return text(new PemObject(CERTIFICATE, certificate.getEncoded()));
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("every certificate here was parsed from its encoding", e);
+        }
     }
 
     static String of(PrivateKey key) {

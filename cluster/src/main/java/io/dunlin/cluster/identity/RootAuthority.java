@@ -20,7 +20,6 @@ import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -57,8 +56,16 @@ public final class RootAuthority {
 
     private final PrivateKey key;
     private final X509Certificate certificate;
+    private final String certificatePem;
+    private final Optional<RootAuthority> successor;
 
     private RootAuthority(PrivateKey key, X509Certificate certificate) {
+        this(key, certificate, Optional.empty());
+    }
+
+    private RootAuthority(PrivateKey key, X509Certificate certificate, Optional<RootAuthority> successor) {
+        this.certificatePem = Pem.of(certificate);
+        this.successor = successor;
         this.key = key;
         this.certificate = certificate;
     }
@@ -74,30 +81,40 @@ public final class RootAuthority {
     /** Reads what {@link #toPem} gave. */
     public static RootAuthority read(String pem) throws IOException {
         Pem.Content content = Pem.read(pem);
-        if (content.keys().size() != 1 || content.certificates().size() != 1) {
+        List<PrivateKey> keys = content.keys();
+        List<X509Certificate> certificates = content.certificates();
+        if (keys.isEmpty() || keys.size() > 2 || certificates.size() != keys.size()) {
             throw new IOException("a root is one certificate with its key");
         }
-        return new RootAuthority(
-                content.keys().getFirst(), content.certificates().getFirst());
+        for (int i = 0; i < keys.size(); i++) {
+            Keys.requirePair(keys.get(i), certificates.get(i));
+            if (!Certificates.isSignedBy(certificates.get(i), certificates.get(i))) {
+                throw new IOException("the root certificate's signature is wrong");
+            }
+        }
+        var root = new RootAuthority(keys.getFirst(), certificates.getFirst());
+        return keys.size() == 1 ? root : root.withSuccessor(new RootAuthority(keys.getLast(), certificates.getLast()));
     }
 
-    /** All of it, also what is secret: for managers' files, and for other managers. */
+    /** All of it, with the private key and the successor: for managers' files, backups and other managers. */
     public String toPem() throws GeneralSecurityException {
-        return Pem.of(certificate) + Pem.of(key);
+        return certificatePem
+                + Pem.of(key)
+                + (successor.isPresent() ? successor.get().toPem() : "");
     }
 
     /** Without its key: for everybody. */
-    public String certificatePem() throws GeneralSecurityException {
-        return Pem.of(certificate);
+    public String certificatePem() {
+        return certificatePem;
     }
 
-    X509Certificate certificate() {
+    public X509Certificate certificate() {
         return certificate;
     }
 
     /** Whether that is this root's certificate, as {@link #certificatePem} gives it. */
-    public boolean isOf(String pem) throws GeneralSecurityException {
-        return certificatePem().equals(pem);
+    public boolean isOf(String pem) {
+        return certificatePem.equals(pem);
     }
 
     public boolean hasSigned(X509Certificate shown) {
@@ -106,7 +123,16 @@ public final class RootAuthority {
 
     // ------------------------------------------------------------------ its successor
 
-    /** Seals the key of the root that replaces this one, for those who have this one's. */
+    /** Returns the root that is to replace this one, during a rotation. */
+    public Optional<RootAuthority> successor() {
+        return successor;
+    }
+
+    public RootAuthority withSuccessor(RootAuthority next) {
+        return new RootAuthority(key, certificate, Optional.of(new RootAuthority(next.key, next.certificate)));
+    }
+
+    /** Seals the next root's key as versions before format level 6 do. Whoever has this root's key can open it. */
     public String seal(RootAuthority next, SecureRandom random) throws GeneralSecurityException {
         return new Seal(derived(NEXT)).close("", next.key.getEncoded(), random);
     }
@@ -212,9 +238,17 @@ public final class RootAuthority {
      * @param turns how often tokens of this role were made worthless
      */
     public JoinToken token(Role role, int turns) throws GeneralSecurityException {
-        byte[] whole = derived("join token " + Subject.word(role) + " " + turns);
+        return token(certificate, "join token " + Subject.word(role) + " " + turns);
+    }
+
+    /** Returns the token for the time in which this root replaces another, whose certificate managers still show. */
+    public JoinToken interimToken(RootAuthority replaced, Role role, int turns) throws GeneralSecurityException {
+        return token(replaced.certificate, "interim join token " + Subject.word(role) + " " + turns);
+    }
+
+    private JoinToken token(X509Certificate shown, String label) throws GeneralSecurityException {
         return new JoinToken(
-                digest(certificate), Identifiers.text(Arrays.copyOf(whole, SECRET_BYTES), JoinToken.SECRET_DIGITS));
+                digest(shown), Identifiers.text(Arrays.copyOf(derived(label), SECRET_BYTES), JoinToken.SECRET_DIGITS));
     }
 
     /**
@@ -239,15 +273,5 @@ public final class RootAuthority {
         var mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(key.getEncoded(), "HmacSHA256"));
         return mac.doFinal(what.getBytes(StandardCharsets.US_ASCII));
-    }
-
-    /** As what a node may join with a token; empty if the token does not hold. */
-    public Optional<Role> role(JoinToken token, ToIntFunction<Role> turns) throws GeneralSecurityException {
-        for (Role role : Role.values()) {
-            if (token(role, turns.applyAsInt(role)).equals(token)) {
-                return Optional.of(role);
-            }
-        }
-        return Optional.empty();
     }
 }

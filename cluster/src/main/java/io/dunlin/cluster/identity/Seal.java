@@ -11,7 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** Turns bytes into text that only those can read who have the key: AES-256 in GCM (NIST SP 800-38D), with its nonce before it, by Base64. */
 public final class Seal {
-    private static final int KEY_BYTES = 32;
+    public static final int KEY_BYTES = 32;
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
 

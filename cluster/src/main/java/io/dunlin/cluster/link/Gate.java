@@ -13,6 +13,8 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -21,28 +23,36 @@ public final class Gate implements Closeable {
     /** Connections that have not shown yet who they are, or have no certificate. Beyond it the oldest one ends: whoever belongs here needs milliseconds. */
     private static final int MOST_STRANGERS = 64;
 
-    /** Frames of those: a signing request with a token takes less than 1 KiB. */
-    private static final int MOST_BYTES_OF_STRANGERS = 16 << 10;
-
     private static final Duration PATIENCE_WITH_STRANGERS = Duration.ofSeconds(10);
 
     /** Whoever has a certificate and nothing to say for longer connects again. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private static final Duration FRAME_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The pause after a failed accept. Without file descriptors it fails at once, and the loop would spin. */
+    static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
     private final ServerSocket server;
     private final Supplier<SSLContext> tls;
     private final Supplier<Callee> callees;
     private final Deque<Socket> strangers = new ArrayDeque<>(); // under itself
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Quotas quotas = new Quotas(FRAME_TIMEOUT);
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile String trouble = "";
+
+    /** The node whose quota a connection counts against. */
+    public record Client(String node, boolean isManager) {}
 
     /** Answers the calls of one connection. */
     public interface Callee {
         /**
-         * How large frames a caller may send; 0: it is nobody's certificate that the swarm knows, if it is one.
+         * Identifies the caller; empty if it has no valid certificate, which limits it to small frames.
          *
          * @param shown the caller's certificate; empty: it has none
          */
-        int limit(Optional<X509Certificate> shown);
+        Optional<Client> identify(Optional<X509Certificate> shown);
 
         /**
          * Does what is asked for.
@@ -76,6 +86,10 @@ public final class Gate implements Closeable {
             throw new IOException(
                     "cannot listen on " + at.getHostString() + ":" + at.getPort() + ": " + e.getMessage(), e);
         }
+        return serve(server, tls, callees);
+    }
+
+    static Gate serve(ServerSocket server, Supplier<SSLContext> tls, Supplier<Callee> callees) {
         var gate = new Gate(server, tls, callees);
         Thread.ofVirtual().name("dunlin-gate").start(gate::run);
         return gate;
@@ -86,16 +100,37 @@ public final class Gate implements Closeable {
         return (InetSocketAddress) server.getLocalSocketAddress();
     }
 
+    /** Returns why connections cannot be accepted; empty if they can. */
+    public String trouble() {
+        return trouble;
+    }
+
     private void run() {
         while (!server.isClosed()) {
             try {
                 Socket plain = server.accept();
+                trouble = "";
                 open.add(plain);
                 admit(plain);
                 Thread.ofVirtual().name("dunlin-link").start(() -> serve(plain));
             } catch (IOException e) {
-                // closed, or no descriptors for now: those who are there go on
+                if (server.isClosed()) {
+                    return;
+                }
+                trouble = "this manager cannot accept connections: " + e.getMessage();
+                if (isClosedAfterBackoff()) {
+                    return;
+                }
             }
+        }
+    }
+
+    private boolean isClosedAfterBackoff() {
+        try {
+            return closed.await(ACCEPT_BACKOFF.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
         }
     }
 
@@ -119,20 +154,18 @@ public final class Gate implements Closeable {
                 Link link = Link.accept(plain, tls.get(), PATIENCE_WITH_STRANGERS)) {
             Callee callee = callees.get();
             Optional<X509Certificate> shown = link.certificate();
-            int limit = callee.limit(shown);
-            if (limit > 0) {
-                isKnown(plain);
-                link.patience(PATIENCE);
+            Optional<Client> client = callee.identify(shown);
+            while (client.isEmpty()) { // a signing request with a token takes less than 1 KiB
+                link.send(reply(callee, shown, link.receive(Quotas.SMALL_FRAME)));
             }
-            while (true) {
-                byte[] question = link.receive(limit > 0 ? limit : MOST_BYTES_OF_STRANGERS);
-                try {
-                    link.send(Link.answer(callee.answer(shown, question), ""));
-                } catch (Refused e) {
-                    link.send(Link.answer(null, String.valueOf(e.getMessage())));
-                } catch (MalformedBytes e) {
-                    link.send(Link.answer(
-                            null, "this manager does not know what is asked for, upgrade it: " + e.getMessage()));
+            isKnown(plain);
+            link.patience(PATIENCE);
+            try (Quotas.Ticket ticket = quotas.admit(client.get(), plain)) {
+                while (true) {
+                    int length = link.receiveLength(ticket.maxFrame());
+                    ticket.beginCall(length);
+                    link.send(reply(callee, shown, link.receiveBody(length)));
+                    ticket.endCall();
                 }
             }
         } catch (IOException e) {
@@ -143,10 +176,21 @@ public final class Gate implements Closeable {
         }
     }
 
+    private static byte[] reply(Callee callee, Optional<X509Certificate> shown, byte[] question) throws IOException {
+        try {
+            return Link.answer(callee.answer(shown, question), "");
+        } catch (Refused e) {
+            return Link.answer(null, String.valueOf(e.getMessage()));
+        } catch (MalformedBytes e) {
+            return Link.answer(null, "this manager does not know what is asked for, upgrade it: " + e.getMessage());
+        }
+    }
+
     /** Ends all connections. */
     @Override
     public void close() throws IOException {
         server.close();
+        closed.countDown();
         for (Socket each : open) {
             each.close();
         }

@@ -110,11 +110,20 @@ public final class Link implements Closeable {
     }
 
     byte[] receive(int most) throws IOException {
+        return receiveBody(receiveLength(most));
+    }
+
+    /** Waits for the next frame, and returns its length. */
+    int receiveLength(int most) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > most) {
             throw new IOException(
                     other + " sends a frame of " + Integer.toUnsignedString(length) + " bytes: allowed are " + most);
         }
+        return length;
+    }
+
+    byte[] receiveBody(int length) throws IOException {
         byte[] frame = in.readNBytes(length); // takes memory for what has come, not for what was promised
         if (frame.length < length) {
             throw new EOFException(other + " ended in the middle of a frame");

@@ -4,41 +4,40 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.consensus.Consensus;
 import io.dunlin.cluster.consensus.Peer;
-import io.dunlin.cluster.identity.Certificates;
 import io.dunlin.cluster.identity.Subject;
-import io.dunlin.cluster.identity.Untrusted;
 import io.dunlin.cluster.link.Calls;
 import io.dunlin.cluster.link.Gate;
-import io.dunlin.cluster.link.Link;
 import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.WorkerRequests;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Answers the calls that a manager gets on one connection. */
+/** Serves the RPCs that a manager gets on one connection. None runs before the {@link Authorizer} has allowed it. */
 final class Caller implements Gate.Callee {
-    /** The largest frame of a worker: a request with all that a person writes into it. */
-    private static final int MOST_BYTES_OF_WORKERS = 1 << 20;
-
     /** How long a node waits for news before it asks again: less than a connection may be silent. */
     private static final Duration WATCHED = Duration.ofSeconds(20);
 
     private static final byte[] NOTHING = new byte[0];
 
+    /** Calls that wait and then return keys. A node that is removed or locked out meanwhile must not get those. */
+    private static final Set<Calls> AUTHORIZED_TWICE = Set.of(Calls.RENEW, Calls.SECRET, Calls.ROOT_KEY);
+
     private final Office office;
-    private Optional<Subject> known = Optional.empty();
+    private final Authorizer authorizer;
 
     /** The parts of a manager that its answers need. */
     record Office(
@@ -57,121 +56,95 @@ final class Caller implements Gate.Callee {
 
     Caller(Office office) {
         this.office = office;
+        this.authorizer =
+                new Authorizer(office.swarm, office.consensus, office.identity, office.registrar.roots(), office.clock);
     }
 
     @Override
-    public int limit(Optional<X509Certificate> shown) {
+    public Optional<Gate.Client> identify(Optional<X509Certificate> shown) {
         try {
-            return who(shown).role() == Role.MANAGER ? Link.MOST_BYTES : MOST_BYTES_OF_WORKERS;
+            Subject subject = authorizer.subject(shown);
+            String node = subject.node();
+            return office.consensus.isMember(node) || !office.swarm.read(state -> state.wasRemoved(node))
+                    ? Optional.of(new Gate.Client(node, subject.role() == Role.MANAGER))
+                    : Optional.empty();
         } catch (IOException e) {
-            return 0; // it may still join, or renew its certificate, and else hears why not
+            return Optional.empty(); // it may still join, or renew its certificate, and else hears why not
         }
     }
 
     @Override
     public byte[] answer(Optional<X509Certificate> shown, byte[] question) throws IOException {
         var in = new ByteReader(question);
-        return switch (in.constant(Calls.class)) {
+        Calls call = in.constant(Calls.class);
+        authorizer.authorize(call, shown, question);
+        byte[] answer = serve(call, shown, in);
+        if (AUTHORIZED_TWICE.contains(call)) {
+            authorizer.authorize(call, shown, question);
+        }
+        return answer;
+    }
+
+    private byte[] serve(Calls call, Optional<X509Certificate> shown, ByteReader in) throws IOException {
+        return switch (call) {
             case JOIN -> office.registrar.join(in).toBytes();
-            case RENEW -> office.registrar.renew(check(shown, true), in.raw()).toBytes();
+            case RENEW -> office.registrar.renew(shown.orElseThrow(), in.raw()).toBytes();
             case DECIDE -> {
                 var out = new ByteWriter();
-                Outcome.write(out, decide(member(shown), Request.read(in.raw())));
+                Outcome.write(out, decide(shown, Request.read(in.raw())));
                 yield out.toBytes();
             }
             case WATCH -> {
-                String node = member(shown).node();
-                office.registrar.seen(node, shown.orElseThrow());
-                yield watch(node, in.number(), in.raw(), in.number());
+                office.registrar.seen(node(shown), shown.orElseThrow());
+                byte[] news = watch(node(shown), in.number(), in.raw(), in.number(), !in.isAtEnd() && in.flag());
+                authorizer.requireOwnKey(shown); // a rotation may have begun; a removed node still gets its empty view
+                yield news;
             }
-            case FIND -> {
-                var _ = member(shown);
-                yield find(in.text());
-            }
+            case FIND -> find(in.text());
             case NEED ->
                 new ByteWriter()
-                        .flag(isNeeded(new Peer(member(shown).node(), in.small())))
+                        .flag(isNeeded(new Peer(node(shown), in.small())))
                         .toBytes();
             case MEET -> {
-                requireManager(member(shown));
                 office.book.learn(in);
                 yield office.book.toBytes();
             }
             case AGREE -> {
-                String node = who(shown).node();
+                String node = node(shown);
                 in.all(ByteReader::raw).forEach(message -> office.consensus.receive(node, message));
                 yield NOTHING;
             }
-            case HEAR -> {
-                requireManager(member(shown));
-                yield new ByteWriter()
+            case HEAR ->
+                new ByteWriter()
                         .all(office.signs.here(in.all(ByteReader::text)), ByteWriter::text)
                         .toBytes();
-            }
             case CARRY -> {
-                requireManager(member(shown));
                 office.errands.carry(in.text(), in.raw());
                 yield NOTHING;
             }
             case RETURN ->
-                new ByteWriter()
-                        .flag(office.errands.take(member(shown).node(), in))
-                        .toBytes();
-            case SECRET -> secret(member(shown).node(), in.number(), in.text());
+                new ByteWriter().flag(office.errands.take(node(shown), in)).toBytes();
+            case SECRET -> secret(node(shown), in.number(), in.text());
+            case ROOT_KEY ->
+                new ByteWriter().text(office.registrar.nextRoot(in.text())).toBytes();
             case PING -> NOTHING;
         };
     }
 
-    // ------------------------------------------------------------------ who it is
-
-    /** Connections outlive a node's removal. */
-    private Subject member(Optional<X509Certificate> shown) throws IOException {
-        Subject subject = who(shown);
-        requireNotRemoved(subject.node());
-        return subject;
-    }
-
-    private void requireNotRemoved(String node) throws IOException {
-        if (office.swarm.read(state -> state.wasRemoved(node))) {
-            throw Refused.removed(node);
-        }
-    }
-
-    /** Asks the state, not the certificate, which is renewed some time after a promotion or demotion. */
-    private void requireManager(Subject subject) throws IOException {
-        boolean isManager = office.swarm.read(state -> state.node(subject.node())
-                .filter(node -> node.role() == Role.MANAGER)
-                .isPresent());
-        if (!isManager) { // or this manager has not heard yet that it is one: it asks again
-            throw new IOException("node " + subject.node() + " is no manager");
-        }
-    }
-
-    private Subject who(Optional<X509Certificate> shown) throws IOException {
-        if (known.isEmpty()) {
-            known = Optional.of(check(shown, false));
-        }
-        return known.get();
-    }
-
-    private Subject check(Optional<X509Certificate> shown, boolean mayBeExpired) throws IOException {
-        if (shown.isEmpty()) {
-            throw new Refused("only nodes of this swarm may ask for that, and this one shows no certificate");
-        }
-        try {
-            Subject subject =
-                    Certificates.check(shown.get(), office.identity.roots(), mayBeExpired, office.clock.instant());
-            requireNotRemoved(subject.node());
-            return subject;
-        } catch (Untrusted e) {
-            throw new Refused(String.valueOf(e.getMessage()));
-        }
+    private String node(Optional<X509Certificate> shown) throws IOException {
+        return authorizer.subject(shown).node();
     }
 
     // ------------------------------------------------------------------ what it asks for
 
     /** @param since a node that has heard of more than this manager has to ask another one */
-    private byte[] watch(String node, long since, byte[] known, long life) throws IOException {
+    private byte[] watch(String node, long since, byte[] known, long life, boolean wantsAllocations)
+            throws IOException {
+        if (since > 0
+                && office.swarm.read(state ->
+                        office.consensus.applied() >= since && state.node(node).isEmpty())) {
+            throw new Refused("node " + node + " is no part of this swarm"); // it joined after a restored backup
+        }
         if (office.swarm.read(_ -> office.lives.isCopy(node, life))) {
             throw new Refused("node " + node + " runs twice, and this one came later: its files are a copy. Stop it,"
                     + " remove its state directory, and join anew");
@@ -181,10 +154,10 @@ final class Caller implements Gate.Callee {
         }
         CompletableFuture<News> news = office.swarm.read(state -> office.consensus.applied() < since
                 ? CompletableFuture.<News>failedFuture(new IOException("this manager is behind"))
-                : office.watches.next(state, node, known));
+                : office.watches.next(state, node, known, wantsAllocations));
         byte[] now = new byte[0];
         try {
-            now = news.get(WATCHED.toMillis(), TimeUnit.MILLISECONDS).toBytes();
+            now = news.get(WATCHED.toMillis(), TimeUnit.MILLISECONDS).toBytes(known);
         } catch (TimeoutException e) {
             news.cancel(false); // nothing new
         } catch (ExecutionException | CancellationException e) {
@@ -225,13 +198,26 @@ final class Caller implements Gate.Callee {
         return isSeated || office.consensus.needs(peer);
     }
 
-    /** Nodes ask for themselves; managers pass on what others asked them for. What each may change, the state knows. */
-    private Outcome decide(Subject subject, Request request) throws IOException {
-        if (request.asker().equals(subject.node())) {
-            // A worker's clock is no part of it: the state's time never goes back
-            return office.decider.decide(request.at(office.clock.millis()));
+    /**
+     * Nodes send their own requests to any manager, and managers forward them to the leader. What only a manager may
+     * request is never forwarded: the leader has to authenticate its sender, as its state is the only current one.
+     */
+    private Outcome decide(Optional<X509Certificate> shown, Request received) throws IOException {
+        Subject subject = authorizer.subject(shown);
+        boolean isForwarded = !received.asker().equals(subject.node());
+        if (isForwarded) {
+            authorizer.requireManager(shown);
         }
-        requireManager(subject);
-        return office.decider.decideHere(request);
+        // The sender's clock is ignored, because the state's time never goes back.
+        Request request = isForwarded ? received : received.at(office.clock.millis());
+        if (!WorkerRequests.isOwn(request)
+                && (subject.role() == Role.MANAGER || office.swarm.read(state -> state.isManager(subject.node())))) {
+            return office.decider.decideHere(request);
+        }
+        Optional<Outcome> refusal = WorkerRequests.checkForm(request);
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        return isForwarded ? office.decider.decideHere(request) : office.decider.decide(request);
     }
 }

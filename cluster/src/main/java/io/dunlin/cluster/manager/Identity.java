@@ -8,16 +8,18 @@ import io.dunlin.cluster.identity.Tls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a manager shows others. It has the root's key, so it renews its certificate itself, before the next connection that needs it: also when another root comes into use.
- * Any thread.
+ * A manager's certificate and the roots that it trusts. It holds the root CA's key, so it renews the certificate itself:
+ * when that is due, and when another root comes into use. Its own key never changes. Thread-safe.
  */
 final class Identity {
     private static final String FILE = "credentials.pem";
@@ -26,8 +28,15 @@ final class Identity {
     private final Roots roots;
     private final Clock clock;
     private final SecureRandom random;
+    private final String key;
+
+    // All guarded by this.
     private Credentials own;
     private SSLContext tls;
+    private boolean isStored;
+    private List<String> lastTrusted = List.of();
+    private @Nullable RootAuthority endorser;
+    private byte[] endorsement = new byte[0];
 
     Identity(ManagerFiles files, Credentials own, Roots roots, Clock clock, SecureRandom random)
             throws IOException, GeneralSecurityException {
@@ -36,8 +45,12 @@ final class Identity {
         this.clock = clock;
         this.random = random;
         this.own = own;
+        this.key = own.keyDigest();
         this.tls = Tls.of(own, clock);
-        keep(own);
+        // A restart must work on a full disk, so the file is written only if it differs.
+        this.isStored =
+                Arrays.equals(files.read(FILE).orElse(new byte[0]), own.toPem().getBytes(StandardCharsets.US_ASCII));
+        store();
     }
 
     /** As its file has it. */
@@ -46,44 +59,85 @@ final class Identity {
         return Credentials.read(new String(pem, StandardCharsets.US_ASCII));
     }
 
-    private void keep(Credentials next) throws IOException, GeneralSecurityException {
-        SSLContext context = Tls.of(next, clock); // first: what cannot be used is not to be found by the next start
-        files.replace(FILE, next.toPem().getBytes(StandardCharsets.US_ASCII));
-        own = next;
-        tls = context;
+    /** Writes the file if it is out of date. Changes take effect before that, so that a full disk delays none. */
+    synchronized void store() throws IOException, GeneralSecurityException {
+        if (!isStored) {
+            files.replace(FILE, own.toPem().getBytes(StandardCharsets.US_ASCII));
+            isStored = true;
+        }
+    }
+
+    /** Switches to these credentials, with a new certificate if theirs is due or not of the root in use. */
+    private void use(Credentials wanted) {
+        RootAuthority root = roots.inUse();
+        try {
+            boolean needsCertificate =
+                    wanted.trusts(root) && (wanted.isDue(clock.instant()) || !wanted.isSignedBy(root));
+            Credentials next = needsCertificate ? wanted.renew(sign(root)) : wanted;
+            if (needsCertificate || !next.roots().equals(own.roots())) {
+                tls = Tls.of(next, clock);
+                own = next;
+                isStored = false;
+                storeOrDefer();
+            }
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalStateException("cannot sign this manager's certificate", e);
+        }
+    }
+
+    private void storeOrDefer() {
+        try {
+            store();
+        } catch (IOException | GeneralSecurityException e) {
+            // RootRotation tries again, and reports it.
+        }
+    }
+
+    private X509Certificate sign(RootAuthority root) throws IOException, GeneralSecurityException {
+        return root.sign(
+                Keys.request(own.keys(), random), own.subject(), clock.instant(), roots.certificateLife(), random);
     }
 
     /** For the next connection. */
     synchronized SSLContext tls() {
-        try {
-            RootAuthority root = roots.inUse();
-            if (own.trusts(root) && (own.isDue(clock.instant()) || !own.isSignedBy(root))) {
-                keep(renewed(own, root));
-            }
-        } catch (IOException | GeneralSecurityException e) {
-            // a full disk, perhaps: the old one holds for weeks, and the next connection tries again
-        }
+        use(own);
         return tls;
     }
 
-    private Credentials renewed(Credentials before, RootAuthority root) throws IOException, GeneralSecurityException {
-        KeyPair keys = Keys.make(random);
-        byte[] request = Keys.request(keys);
-        return before.renew(
-                keys, root.sign(request, before.subject(), clock.instant(), roots.certificateLife(), random));
-    }
-
-    /** Trusts the roots that the swarm trusts now, as PEM, and has a certificate of the one in use. */
+    /** Trusts the roots that the swarm trusts, as PEM. It never goes back to earlier ones while the log is replayed. */
     synchronized void trust(List<String> now) {
+        if (now.isEmpty() || now.equals(lastTrusted) || !roots.inUse().isOf(now.getFirst())) {
+            return;
+        }
+        lastTrusted = now;
         try {
             Credentials next = own.trust(now);
-            if (!next.roots().equals(own.roots())) {
-                RootAuthority root = roots.inUse();
-                keep(next.isSignedBy(root) ? next : renewed(next, root));
+            if (!own.roots().getFirst().equals(next.roots().getFirst())
+                    || next.roots().size() > own.roots().size()) {
+                use(next);
             }
-        } catch (IOException | GeneralSecurityException e) {
-            // a full disk: the next change of the state tries again
+        } catch (IOException e) {
+            throw new IllegalStateException("the state has a root that is not a certificate", e);
         }
+    }
+
+    /** Returns a certificate of the next root for this manager's key. It proves to others that it holds that root. */
+    synchronized Optional<byte[]> endorsement() {
+        Optional<RootAuthority> next = roots.inUse().successor();
+        if (next.isPresent() && !next.get().equals(endorser)) {
+            try {
+                endorsement = sign(next.get()).getEncoded();
+                endorser = next.get();
+            } catch (IOException | GeneralSecurityException e) {
+                throw new IllegalStateException("cannot sign this manager's certificate", e);
+            }
+        }
+        return next.isPresent() ? Optional.of(endorsement) : Optional.empty();
+    }
+
+    /** Returns the digest of this manager's public key. */
+    String key() {
+        return key;
     }
 
     synchronized Credentials credentials() {

@@ -48,14 +48,14 @@ public final class Joining {
         }
     }
 
-    /** Gets another certificate for a node of the swarm, with a new key, also if its own has expired. */
+    /** Gets another certificate for a node of the swarm, for the same key, also if its own has expired. */
     public static Member renew(Credentials own, InetSocketAddress manager, SecureRandom random, Clock clock)
             throws IOException {
         try (Link link = Link.connect(manager, Tls.of(own, clock), PATIENCE)) {
-            KeyPair keys = Keys.make(random);
+            KeyPair keys = own.keys();
             byte[] question = new ByteWriter()
                     .constant(Calls.RENEW)
-                    .raw(Keys.request(keys))
+                    .raw(Keys.request(keys, random))
                     .toBytes();
             return member(keys, link.call(question, PATIENCE));
         } catch (GeneralSecurityException e) {

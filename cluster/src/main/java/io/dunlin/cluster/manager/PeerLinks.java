@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Carries what managers send each other to agree: a virtual thread for each sends all that waits, and sees that it has come. What cannot be sent now is lost, as they
@@ -23,15 +24,26 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class PeerLinks implements Consensus.Sender, Closeable {
     private static final int MOST_WAITING = 256;
+
+    /** Messages queue up while a write to a stalled peer blocks. One message may exceed this, as a snapshot does. */
+    private static final int MAX_WAITING_BYTES = 4 << 20;
+
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final AddressBook managers;
     private final CallLinks calls;
     private final Host host;
+    private final Supplier<Optional<byte[]>> endorsement;
     private final Map<String, Way> ways = new ConcurrentHashMap<>();
 
     PeerLinks(AddressBook managers, CallLinks calls, Host host) {
+        this(managers, calls, host, Optional::empty);
+    }
+
+    /** @param endorsement see {@link Identity#endorsement} */
+    PeerLinks(AddressBook managers, CallLinks calls, Host host, Supplier<Optional<byte[]>> endorsement) {
+        this.endorsement = endorsement;
         this.managers = managers;
         this.calls = calls;
         this.host = host;
@@ -39,18 +51,28 @@ final class PeerLinks implements Consensus.Sender, Closeable {
 
     @Override
     public void send(Peer to, byte[] message) {
-        var _ = ways.computeIfAbsent(to.node(), Way::new).waiting.offer(message);
+        ways.computeIfAbsent(to.node(), Way::new).offer(message);
     }
 
     /** To one manager. */
     private final class Way implements Runnable {
-        final BlockingQueue<byte[]> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
+        private final BlockingQueue<byte[]> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
         private final String node;
         private final Thread thread;
 
         Way(String node) {
             this.node = node;
             this.thread = Thread.ofVirtual().name("dunlin-to-" + node).start(this);
+        }
+
+        void offer(byte[] message) {
+            long bytes = 0;
+            for (byte[] each : waiting) {
+                bytes += each.length;
+            }
+            if (bytes <= MAX_WAITING_BYTES) {
+                var _ = waiting.offer(message);
+            }
         }
 
         @Override
@@ -75,12 +97,10 @@ final class PeerLinks implements Consensus.Sender, Closeable {
             if (address.isEmpty()) {
                 return false;
             }
-            byte[] question = new ByteWriter()
-                    .constant(Calls.AGREE)
-                    .all(messages, ByteWriter::raw)
-                    .toBytes();
+            var question = new ByteWriter().constant(Calls.AGREE).all(messages, ByteWriter::raw);
+            endorsement.get().ifPresent(question::raw);
             try {
-                calls.call(address.get(), question, PATIENCE).end();
+                calls.call(address.get(), question.toBytes(), PATIENCE).end();
                 return true;
             } catch (IOException e) {
                 return false;

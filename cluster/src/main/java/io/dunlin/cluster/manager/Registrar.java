@@ -4,6 +4,7 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.consensus.Consensus;
 import io.dunlin.cluster.consensus.Peer;
 import io.dunlin.cluster.consensus.Seat;
+import io.dunlin.cluster.identity.Certificates;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.RootAuthority;
 import io.dunlin.cluster.identity.Subject;
@@ -45,6 +46,14 @@ final class Registrar {
         this.host = host;
     }
 
+    Roots roots() {
+        return roots;
+    }
+
+    private void catchUp() throws IOException {
+        new ReadBarrier(consensus.seat().self().node(), swarm, host).await();
+    }
+
     /** Lets a node in that shows a token. One that asks again, as it heard no answer, is the same node: its id comes of its key. */
     Admission join(ByteReader in) throws IOException {
         String token = in.text();
@@ -57,6 +66,8 @@ final class Registrar {
         }
         try {
             String node = RootAuthority.node(request);
+            var _ = role(token); // before the barrier, so that only a token's holder causes a log entry
+            catchUp();
             Role role = role(token);
             NodeEntry entry = NodeEntry.of(node, name, role, level, host.clock().millis());
             Outcome outcome = swarm.change(new Command.AddNode(entry, ""));
@@ -64,7 +75,11 @@ final class Registrar {
                 throw new Refused(text);
             }
             waitFor(node);
-            return admit(node, request);
+            NodeEntry joined = require(node);
+            if (joined.role() == Role.MANAGER && role != Role.MANAGER) { // a signing request can be replayed
+                throw new Refused("node " + node + " is a manager of this swarm: a worker's token does not admit it");
+            }
+            return admit(joined, request);
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
@@ -86,44 +101,76 @@ final class Registrar {
         Map<Role, Integer> turns = swarm.read(state -> Map.of(
                 Role.WORKER, state.tokenTurns(Role.WORKER),
                 Role.MANAGER, state.tokenTurns(Role.MANAGER)));
-        Optional<Role> role;
+        JoinToken token;
         try {
-            role = roots.inUse().role(JoinToken.parse(text), each -> turns.getOrDefault(each, 0));
+            token = JoinToken.parse(text);
         } catch (IllegalArgumentException e) {
             throw new Refused(String.valueOf(e.getMessage()));
         }
-        return role.orElseThrow(() -> new Refused(
-                "a valid join token is necessary to join this swarm: this one is of another swarm, or was rotated"));
+        for (Map.Entry<Role, Integer> role : turns.entrySet()) {
+            if (roots.token(role.getKey(), role.getValue()).equals(token)) {
+                return role.getKey();
+            }
+        }
+        throw new Refused(
+                "a valid join token is necessary to join this swarm: this one is of another swarm, or was rotated");
     }
 
-    /** Gives a node of the swarm another certificate. */
-    Admission renew(Subject subject, byte[] request) throws IOException {
+    /**
+     * Gives a node of the swarm another certificate, and a manager the root CA's key. Unless the caller's certificate
+     * shows that it has all keys which this manager holds, that needs the latest state: the node may have been demoted.
+     */
+    Admission renew(X509Certificate shown, byte[] request) throws IOException {
+        Subject subject = Subject.of(shown);
+        String node = subject.node();
+        boolean isPromoted = subject.role() != Role.MANAGER && require(node).role() == Role.MANAGER;
+        if (isPromoted || roots.inUse().successor().isPresent()) {
+            catchUp();
+        }
         try {
-            return admit(subject.node(), request);
+            NodeEntry entry = require(node);
+            new KeyBinder(swarm).bind(node, Certificates.keyDigest(shown), RootAuthority.node(request));
+            return admit(entry, request);
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
     }
 
-    /** Notes that a node uses a certificate of the next root: it has kept it, and will not come with the one before. */
+    /** Returns the next root with its private key. The caller must be authorized again before it is sent. */
+    String nextRoot(String certificate) throws IOException {
+        RootAuthority next = roots.successor(certificate)
+                .orElseThrow(() -> new Refused("this manager does not have the key of that root CA"));
+        catchUp();
+        try {
+            return next.toPem();
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
+        }
+    }
+
+    /** Records a node's key, and that it uses a certificate of the next root: it will not come back with the old one. */
     void seen(String node, X509Certificate shown) throws IOException {
-        if (swarm.read(state -> state.uncertified().contains(node))
-                && roots.newest().hasSigned(shown)) {
+        if (consensus.leader().isEmpty()) {
+            return; // nothing can be committed, and the node asks again
+        }
+        String key = Certificates.keyDigest(shown);
+        new KeyBinder(swarm).bind(node, key, key);
+        if (swarm.read(state -> state.needsCertificate(node)) && roots.newest().hasSigned(shown)) {
             var _ = swarm.change(new Command.Certified(node));
         }
     }
 
-    private Admission admit(String id, byte[] request) throws IOException, GeneralSecurityException {
-        Optional<NodeEntry> node = find(id);
-        if (node.isEmpty()) {
-            throw new Refused("node " + id + " is no part of this swarm");
-        }
+    private NodeEntry require(String id) throws IOException {
+        return find(id).orElseThrow(() -> new Refused("node " + id + " is no part of this swarm"));
+    }
+
+    private Admission admit(NodeEntry node, byte[] request) throws IOException, GeneralSecurityException {
         String swarmId = swarm.read(ClusterState::swarm);
         List<String> trusted = swarm.read(ClusterState::roots);
         RootAuthority signs = roots.newest();
         byte[] certificate = signs.sign(
                         request,
-                        new Subject(swarmId, id, node.get().role()),
+                        new Subject(swarmId, node.id(), node.role()),
                         host.clock().instant(),
                         roots.certificateLife(),
                         host.random())
@@ -133,9 +180,9 @@ final class Registrar {
                 certificate,
                 trusted,
                 book.toBytes(),
-                node.get().role() == Role.MANAGER
+                node.role() == Role.MANAGER
                         ? Optional.of(new Admission.Managing(
-                                roots.inUse().toPem(), new Seat(swarmId, founder, Peer.of(node.get()))))
+                                roots.inUse().toPem(), new Seat(swarmId, founder, Peer.of(node))))
                         : Optional.empty());
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.identity.RootAuthority;
 import io.dunlin.cluster.identity.Seal;
@@ -11,10 +12,12 @@ import io.dunlin.cluster.state.SecretEntry;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import javax.crypto.AEADBadTagException;
 
 /** Seals secrets for the managers' log, and opens them for the nodes whose tasks need them. The log never has one in the clear, nor their key. Any thread. */
 record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
@@ -29,7 +32,7 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
             if (sealedKey().isEmpty()) {
                 makeKey();
             }
-            return new Seal(key()).close(name, content, random);
+            return new Seal(Arrays.copyOf(key(), Seal.KEY_BYTES)).close(name, content, random);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot encrypt secret " + name, e);
         }
@@ -55,6 +58,22 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
         }
     }
 
+    /**
+     * Returns the command that starts a rotation to this root. It adds a new key for future secrets, and seals all keys
+     * for the new root only. Existing secrets keep their key: a former manager knows their content anyway.
+     */
+    Command.RotateRoot rotation(RootAuthority next) throws IOException, GeneralSecurityException {
+        Optional<SealSecretsKey> before = sealedKey();
+        if (before.isEmpty()) {
+            return new Command.RotateRoot(next.certificatePem(), "", new SealSecretsKey("", new TreeMap<>()));
+        }
+        byte[] keys = new ByteWriter().bytes(Seal.newKey(random)).bytes(key()).toBytes();
+        return new Command.RotateRoot(
+                next.certificatePem(),
+                before.get().id(),
+                sealed(Identifiers.next(random), keys, Map.of(next.certificatePem(), next.secretsSeal())));
+    }
+
     private SealSecretsKey sealed(String id, byte[] key, Map<String, Seal> seals) throws GeneralSecurityException {
         var byRoot = new TreeMap<String, String>();
         for (Map.Entry<String, Seal> root : seals.entrySet()) {
@@ -63,6 +82,7 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
         return new SealSecretsKey(id, byRoot);
     }
 
+    /** Returns the keys of the secrets, one after the other, the newest first. */
     private byte[] key() throws IOException, GeneralSecurityException {
         SealSecretsKey key = swarm.find(state -> state.secrets().key());
         for (Map.Entry<String, Seal> root : roots.get().entrySet()) {
@@ -83,10 +103,22 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
         SecretEntry secret = swarm.read(state -> state.secrets().named(name).filter(_ -> isNeeded(state, node, name)))
                 .orElseThrow(() -> new Refused("no task of this node gets secret " + name));
         try {
-            return new Seal(key()).open(name, secret.sealed());
+            return decrypt(key(), secret);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot decrypt secret " + name, e);
         }
+    }
+
+    private static byte[] decrypt(byte[] keys, SecretEntry secret) throws GeneralSecurityException {
+        var failure = new GeneralSecurityException("none of the swarm's keys opens it");
+        for (int at = 0; at < keys.length; at += Seal.KEY_BYTES) {
+            try {
+                return new Seal(Arrays.copyOfRange(keys, at, at + Seal.KEY_BYTES)).open(secret.name(), secret.sealed());
+            } catch (AEADBadTagException e) {
+                failure.addSuppressed(e);
+            }
+        }
+        throw failure;
     }
 
     private static boolean isNeeded(ClusterState state, String node, String name) {

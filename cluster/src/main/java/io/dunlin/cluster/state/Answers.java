@@ -46,6 +46,12 @@ final class Answers {
         askers.computeIfAbsent(request.asker(), _ -> new Asker()).open.put(request.number(), outcome);
     }
 
+    /** Whether a request of this asker with at least this number has been applied. */
+    boolean hasApplied(String node, long number) {
+        Asker asker = askers.get(node);
+        return asker != null && !asker.open.tailMap(number).isEmpty();
+    }
+
     /** The node is gone for good. */
     void forget(String asker) {
         askers.remove(asker);

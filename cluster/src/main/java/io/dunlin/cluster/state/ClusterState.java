@@ -6,14 +6,17 @@ import io.dunlin.cluster.bytes.MalformedBytes;
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
 import io.dunlin.cluster.state.Command.Attach;
+import io.dunlin.cluster.state.Command.BindKey;
 import io.dunlin.cluster.state.Command.Certified;
 import io.dunlin.cluster.state.Command.CreateNetwork;
 import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.CreateService;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.Found;
+import io.dunlin.cluster.state.Command.HoldsRoot;
 import io.dunlin.cluster.state.Command.OfferTasks;
 import io.dunlin.cluster.state.Command.PlanTasks;
+import io.dunlin.cluster.state.Command.ProposeRoot;
 import io.dunlin.cluster.state.Command.RaiseLevel;
 import io.dunlin.cluster.state.Command.RemoveNetwork;
 import io.dunlin.cluster.state.Command.RemoveNode;
@@ -22,6 +25,7 @@ import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
 import io.dunlin.cluster.state.Command.ReportTasks;
+import io.dunlin.cluster.state.Command.RotateRoot;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
 import io.dunlin.cluster.state.Command.SetCertificateLife;
@@ -63,7 +67,7 @@ public final class ClusterState {
     public static final int OF_NODE_KEYS = 6;
 
     /** Stands before a node's name in that of the endpoint which its published ports lead through. */
-    private static final String ENTRANCE = "ingress-";
+    static final String ENTRANCE = "ingress-";
 
     private String swarm = "";
     private int dataPathPort;
@@ -107,9 +111,7 @@ public final class ClusterState {
             return Outcome.refused(Reason.NOT_ALLOWED, "node " + request.asker() + " is no part of this swarm");
         }
         if (asker.isPresent() && !Permissions.allow(asker.get(), request.command())) {
-            return Outcome.refused(
-                    Reason.NOT_ALLOWED,
-                    "this node is not a swarm manager: workers can change what is their own, and nothing else");
+            return Permissions.notAManager();
         }
         Optional<Outcome> known = answers.known(request);
         if (known.isPresent()) {
@@ -117,6 +119,7 @@ public final class ClusterState {
         }
         nowMillis = Math.max(nowMillis, request.nowMillis());
         Outcome outcome = apply(request.command());
+        completeRotation();
         changes++;
         if (nodes.find(request.asker()).isPresent()) {
             answers.keep(request, outcome);
@@ -168,6 +171,16 @@ public final class ClusterState {
             case ReplaceRoot replace when !secrets.opensWith(replace.root()) -> Secrets.changedMeanwhile();
             case ReplaceRoot replace ->
                 trust.replace(replace, nodes.all().stream().map(NodeEntry::id).toList());
+            case ProposeRoot(var root) -> trust.propose(root);
+            case HoldsRoot holds -> {
+                trust.holds(holds);
+                yield Outcome.DONE;
+            }
+            case RotateRoot rotate -> rotate(rotate);
+            case BindKey bind ->
+                nodes.find(bind.node())
+                        .map(node -> trust.bind(node, bind))
+                        .orElseGet(() -> Nodes.notFound(bind.node()));
             case Certified(var node) -> {
                 trust.certified(node);
                 yield Outcome.DONE;
@@ -187,25 +200,56 @@ public final class ClusterState {
                         node -> nodes.find(node).isPresent(),
                         nowMillis);
             case ReportTasks report -> tasks.report(report, nowMillis);
-            case SealSecretsKey key -> secrets.keep(key, trust.roots());
+            case SealSecretsKey key -> secrets.keep(key, trust.sealingRoots());
             case CreateSecret(var secret) -> secrets.create(secret);
             case RemoveSecret(var name) -> secrets.remove(name, services, tasks);
         };
     }
 
-    /**
-     * Whether the swarm itself attaches an endpoint: the entrance of published ports, or a task of the node. A program's endpoint ends with the beginning of its task's id. Containers are not told by
-     * their names.
-     */
+    /** Whether an endpoint may enter a network that is not attachable. {@link WorkerRequests} is stricter. */
     private boolean isOfSwarm(Attach attach) {
-        return runsTasks()
-                && (attach.endpoint().startsWith(ENTRANCE)
-                        || tasks.on(attach.node()).stream()
-                                .anyMatch(task -> service(task.service())
-                                        .filter(service -> service.network().equals(attach.network()))
-                                        .filter(service -> service.hasContainers()
-                                                || attach.endpoint().endsWith("." + task.shortId()))
-                                        .isPresent()));
+        return runsTasks() && (attach.endpoint().startsWith(ENTRANCE) || isOfTask(attach));
+    }
+
+    /**
+     * Whether an endpoint belongs to a task of its node in that network. A program's endpoint ends with the beginning of
+     * its task's id. A container's cannot be told by its name.
+     */
+    boolean isOfTask(Attach attach) {
+        return tasks.on(attach.node()).stream()
+                .anyMatch(task -> service(task.service())
+                        .filter(service -> service.network().equals(attach.network()))
+                        .filter(service ->
+                                service.hasContainers() || attach.endpoint().endsWith("." + task.shortId()))
+                        .isPresent());
+    }
+
+    private Outcome rotate(RotateRoot rotate) {
+        if (!secrets.hasKey(rotate.replacedKey())) {
+            return Secrets.changedMeanwhile();
+        }
+        Outcome outcome = trust.rotate(
+                rotate.root(),
+                managerIds(),
+                nodes.all().stream().map(NodeEntry::id).toList());
+        if (outcome instanceof Outcome.Done) {
+            secrets.replaceKey(rotate.secretsKey());
+        }
+        return outcome;
+    }
+
+    /** The data path's keys travel by gossip, which the old root's holder could read until now: they rotate too. */
+    private void completeRotation() {
+        if (!trust.next().isEmpty() && trust.complete(managerIds())) {
+            keysDueMillis = nowMillis;
+        }
+    }
+
+    private List<String> managerIds() {
+        return nodes.all().stream()
+                .filter(node -> node.role() == Role.MANAGER)
+                .map(NodeEntry::id)
+                .toList();
     }
 
     private Outcome begin(Found found) {
@@ -230,6 +274,8 @@ public final class ClusterState {
      */
     public void takeOver(String manager) {
         nodes.takeOver(manager);
+        networks.skipLostAllocations(manager);
+        completeRotation();
     }
 
     /**
@@ -280,7 +326,7 @@ public final class ClusterState {
 
     private void gone(String node, Optional<String> successor) {
         networks.handOver(node, successor, nowMillis);
-        trust.certified(node);
+        trust.forget(node);
         answers.forget(node);
         tasks.forget(node);
         keysDueMillis = nowMillis; // it knows those of today
@@ -335,6 +381,11 @@ public final class ClusterState {
         return dataPathPort;
     }
 
+    /** Returns the ranges from which networks get their subnets. */
+    public IpamConfig poolConfig() {
+        return pools.config();
+    }
+
     /** How full the pools are. */
     public List<Usage> usage() {
         return pools.usage();
@@ -382,9 +433,41 @@ public final class ClusterState {
         return trust.sealedKey(root);
     }
 
-    /** Nodes that have no certificate yet of the root that replaces the one in use. */
+    /** Nodes that a rotation waits for: they have no certificate of the next root, or are managers without its key. */
     public List<String> uncertified() {
-        return trust.uncertified();
+        return trust.awaited(managerIds());
+    }
+
+    /** Whether a node has yet to use a certificate of the next root. */
+    public boolean needsCertificate(String node) {
+        return trust.uncertified().contains(node);
+    }
+
+    /** The certificate of the root CA that has been proposed or is being rotated to; empty if there is none. */
+    public String nextRoot() {
+        return trust.next();
+    }
+
+    /** The managers that have not confirmed the current step of a rotation. */
+    public List<String> managersWithoutNextRoot() {
+        return trust.next().isEmpty() ? List.of() : trust.withoutNext(managerIds());
+    }
+
+    public boolean hasMajorityNextRoot() {
+        return trust.hasMajority(managerIds());
+    }
+
+    public NodeKeys nodeKeys() {
+        return trust.nodeKeys();
+    }
+
+    public boolean isManager(String node) {
+        return nodes.find(node).filter(entry -> entry.role() == Role.MANAGER).isPresent();
+    }
+
+    /** Whether a request of this node with at least this number has been applied. */
+    public boolean hasApplied(String node, long number) {
+        return answers.hasApplied(node, number);
     }
 
     /** For how long nodes' certificates hold. */

@@ -57,6 +57,35 @@ public sealed interface Command {
      */
     record ReplaceRoot(String root, String sealedKey) implements Command {}
 
+    /**
+     * Announces the next root CA, so that managers fetch its private key from each other. Of level 6.
+     *
+     * @param root its certificate, as PEM
+     */
+    record ProposeRoot(String root) implements Command {}
+
+    /**
+     * A manager has stored the private key of the next root CA. Of level 6.
+     *
+     * @param isTrusted whether it has also applied the {@link RotateRoot}, and so trusts that root
+     */
+    record HoldsRoot(String node, String root, boolean isTrusted) implements Command {}
+
+    /**
+     * Starts the rotation to the proposed root CA. Unlike {@link ReplaceRoot}, it holds nothing that the old root's key
+     * opens. Of level 6.
+     *
+     * @param replacedKey the id of the secrets' key that {@code secretsKey} was derived from; empty if there is none
+     */
+    record RotateRoot(String root, String replacedKey, SealSecretsKey secretsKey) implements Command {}
+
+    /**
+     * Records a public key as a node's own, by its digest. Of level 6.
+     *
+     * @param shown the key that the node authenticated with
+     */
+    record BindKey(String node, String shown, String key) implements Command {}
+
     /** A node got a certificate of the next root. Of level 2. */
     record Certified(String node) implements Command {}
 
@@ -155,6 +184,7 @@ public sealed interface Command {
                 settings.containsKey(ServiceEntry.RUN) ? 4 : 3;
             case OfferTasks _, PlanTasks _, ReportTasks _ -> 4;
             case SealSecretsKey _, CreateSecret _, RemoveSecret _ -> 5;
+            case ProposeRoot _, HoldsRoot _, RotateRoot _, BindKey _ -> 6;
             default -> 1;
         };
     }

@@ -6,14 +6,17 @@ import io.dunlin.cluster.bytes.MalformedBytes;
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
 import io.dunlin.cluster.state.Command.Attach;
+import io.dunlin.cluster.state.Command.BindKey;
 import io.dunlin.cluster.state.Command.Certified;
 import io.dunlin.cluster.state.Command.CreateNetwork;
 import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.CreateService;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.Found;
+import io.dunlin.cluster.state.Command.HoldsRoot;
 import io.dunlin.cluster.state.Command.OfferTasks;
 import io.dunlin.cluster.state.Command.PlanTasks;
+import io.dunlin.cluster.state.Command.ProposeRoot;
 import io.dunlin.cluster.state.Command.RaiseLevel;
 import io.dunlin.cluster.state.Command.RemoveNetwork;
 import io.dunlin.cluster.state.Command.RemoveNode;
@@ -22,6 +25,7 @@ import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
 import io.dunlin.cluster.state.Command.ReportTasks;
+import io.dunlin.cluster.state.Command.RotateRoot;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
 import io.dunlin.cluster.state.Command.SetCertificateLife;
@@ -83,6 +87,13 @@ final class CommandFormat {
             case SealSecretsKey(var id, var byRoot) -> out.small(25).text(id).texts(byRoot);
             case CreateSecret(var secret) -> secret.write(out.small(26));
             case RemoveSecret(var name) -> out.small(27).text(name);
+            case ProposeRoot(var root) -> out.small(28).text(root);
+            case HoldsRoot(var node, var root, boolean isTrusted) ->
+                out.small(29).text(node).text(root).flag(isTrusted);
+            case RotateRoot(var root, var replacedKey, var key) ->
+                out.small(30).text(root).text(replacedKey).text(key.id()).texts(key.byRoot());
+            case BindKey(var node, var shown, var key) ->
+                out.small(31).text(node).text(shown).text(key);
         }
     }
 
@@ -116,6 +127,10 @@ final class CommandFormat {
             case 25 -> new SealSecretsKey(in.text(), in.texts());
             case 26 -> new CreateSecret(SecretEntry.read(in));
             case 27 -> new RemoveSecret(in.text());
+            case 28 -> new ProposeRoot(in.text());
+            case 29 -> new HoldsRoot(in.text(), in.text(), in.flag());
+            case 30 -> new RotateRoot(in.text(), in.text(), new SealSecretsKey(in.text(), in.texts()));
+            case 31 -> new BindKey(in.text(), in.text(), in.text());
             default -> throw new MalformedBytes("no command has the number " + kind);
         };
     }

@@ -1,20 +1,29 @@
 package io.dunlin.cluster.state;
 
-/** What nodes may ask for. */
+/** Decides which commands a node may commit. A command that is not listed here is for managers only. */
 final class Permissions {
     private Permissions() {}
 
     /** Whether a node may have this changed: a worker what is its own, a manager everything. */
     static boolean allow(NodeEntry node, Command command) {
-        return node.role() == Role.MANAGER
-                || switch (command) {
-                    case Command.Attach attach -> attach.node().equals(node.id());
-                    case Command.Detach detach -> detach.node().equals(node.id());
-                    case Command.SetLevel level -> level.node().equals(node.id());
-                    case Command.RemoveNode remove -> remove.node().equals(node.id());
-                    case Command.OfferTasks offer -> offer.node().equals(node.id());
-                    case Command.ReportTasks report -> report.node().equals(node.id());
-                    default -> false;
-                };
+        return node.role() == Role.MANAGER || isOwn(node.id(), command);
+    }
+
+    static boolean isOwn(String node, Command command) {
+        return switch (command) {
+            case Command.Attach attach -> attach.node().equals(node);
+            case Command.Detach detach -> detach.node().equals(node);
+            case Command.SetLevel level -> level.node().equals(node);
+            case Command.RemoveNode remove -> remove.node().equals(node);
+            case Command.OfferTasks offer -> offer.node().equals(node);
+            case Command.ReportTasks report -> report.node().equals(node);
+            default -> false;
+        };
+    }
+
+    static Outcome notAManager() {
+        return Outcome.refused(
+                Outcome.Reason.NOT_ALLOWED,
+                "this node is not a swarm manager: workers can change what is their own, and nothing else");
     }
 }

@@ -52,6 +52,15 @@ public final class Secrets {
         return Outcome.DONE;
     }
 
+    /** Whether the key is still the one with this id; an empty id stands for no key. */
+    boolean hasKey(String id) {
+        return key.id().equals(id);
+    }
+
+    void replaceKey(SealSecretsKey next) {
+        key = next;
+    }
+
     static Outcome changedMeanwhile() {
         return Outcome.refused(Reason.STALE, "another manager has just changed the swarm's keys: try again");
     }

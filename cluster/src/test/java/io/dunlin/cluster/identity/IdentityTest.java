@@ -46,10 +46,9 @@ class IdentityTest {
         assertThat(worker)
                 .hasToString(
                         "a token of the swarm with the root " + worker.text().substring(9, 59));
-        assertThat(root.role(JoinToken.parse(" " + worker.text() + "\n"), _ -> 0))
-                .contains(Role.WORKER);
-        assertThat(root.role(root.token(Role.MANAGER, 0), _ -> 0)).contains(Role.MANAGER);
-        assertThat(root.role(worker, _ -> 1)).as("after it was turned").isEmpty();
+        assertThat(JoinToken.parse(" " + worker.text() + "\n")).isEqualTo(worker);
+        assertThat(root.token(Role.MANAGER, 0)).isNotEqualTo(worker);
+        assertThat(root.token(Role.WORKER, 1)).as("after a rotation").isNotEqualTo(worker);
         assertThat(RootAuthority.read(root.toPem()).token(Role.WORKER, 0))
                 .as("of another manager")
                 .isEqualTo(worker);

@@ -1,0 +1,201 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.bytes.ByteReader;
+import io.dunlin.cluster.consensus.Consensus;
+import io.dunlin.cluster.consensus.Peer;
+import io.dunlin.cluster.identity.Certificates;
+import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.Subject;
+import io.dunlin.cluster.identity.Untrusted;
+import io.dunlin.cluster.link.Calls;
+import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.state.NodeKeys;
+import io.dunlin.cluster.state.Role;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks, for each RPC on one connection, that the caller has the role which the RPC declares. A connection outlives
+ * demotions, removals and root CA rotations, so nothing but the certificate's signature is checked only once.
+ *
+ * <p>A {@link Refused} is final for the caller. Any other {@link IOException} closes the connection, and the caller tries
+ * again or asks another manager: that is the answer wherever this manager may be behind. Not thread-safe.
+ */
+final class Authorizer {
+    private final Agreement swarm;
+    private final Consensus consensus;
+    private final Identity identity;
+    private final Roots roots;
+    private final Clock clock;
+    private @Nullable Verified verified;
+
+    /** @param key the digest of the caller's public key */
+    private record Verified(Subject subject, String key, List<X509Certificate> roots) {}
+
+    Authorizer(Agreement swarm, Consensus consensus, Identity identity, Roots roots, Clock clock) {
+        this.swarm = swarm;
+        this.consensus = consensus;
+        this.identity = identity;
+        this.roots = roots;
+        this.clock = clock;
+    }
+
+    /** Throws unless the caller may make this call now. */
+    void authorize(Calls call, Optional<X509Certificate> shown, byte[] request) throws IOException {
+        switch (call.access()) {
+            case ANYONE -> {}
+            case EXPIRED_NODE -> requireNode(verify(shown, true));
+            case NODE -> requireNode(caller(shown));
+            case RAFT_PEER -> requireRaftPeer(caller(shown), shown.orElseThrow(), call, request);
+            case MANAGER -> requireManager(shown);
+        }
+    }
+
+    /** Returns whom a valid certificate names. That alone permits nothing. */
+    Subject subject(Optional<X509Certificate> shown) throws IOException {
+        return caller(shown).subject();
+    }
+
+    private Verified caller(Optional<X509Certificate> shown) throws IOException {
+        Verified before = verified;
+        if (before != null && before.roots().equals(identity.roots())) {
+            return before;
+        }
+        try {
+            Verified now = verify(shown, false);
+            verified = now;
+            return now;
+        } catch (Refused e) {
+            if (before != null) { // the caller connects again, with the certificate that it has now
+                throw new IOException("the certificate of this connection is no longer trusted", e);
+            }
+            throw e;
+        }
+    }
+
+    private Verified verify(Optional<X509Certificate> shown, boolean mayBeExpired) throws IOException {
+        if (shown.isEmpty()) {
+            throw new Refused("only nodes of this swarm may ask for that, and this one shows no certificate");
+        }
+        List<X509Certificate> trusted = identity.roots();
+        try {
+            Subject subject = Certificates.check(shown.get(), trusted, mayBeExpired, clock.instant());
+            return new Verified(subject, Certificates.keyDigest(shown.get()), trusted);
+        } catch (Untrusted e) {
+            throw new Refused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void requireNode(Verified caller) throws IOException {
+        requireNotRemoved(caller.subject().node());
+        requireOwnKey(caller);
+    }
+
+    /** Refuses a certificate that names one node and was issued for the key of another. */
+    void requireOwnKey(Optional<X509Certificate> shown) throws IOException {
+        requireOwnKey(caller(shown));
+    }
+
+    private void requireOwnKey(Verified caller) throws IOException {
+        String node = caller.subject().node();
+        if (hasOwnKey(caller)) {
+            return;
+        }
+        if (!roots.nodeKeys().isEnforced()) {
+            throw new IOException("this manager is behind, and does not know the key of node " + node + " yet");
+        }
+        if (!swarm.read(state -> state.node(node)
+                .filter(entry -> state.nodeKeys().accepts(entry, caller.key()))
+                .isPresent())) {
+            requireNotRemoved(node);
+            throw new Refused("the certificate of node " + node + " is for a key that the swarm does not know as"
+                    + " that node's: run \"swarm leave --force\" there, and join again");
+        }
+    }
+
+    private void requireNotRemoved(String node) throws IOException {
+        if (swarm.read(state -> state.wasRemoved(node))) {
+            throw Refused.removed(node);
+        }
+    }
+
+    /** A manager that restarts during a rotation knows of it from its disk, before it has replayed its log. */
+    private boolean hasOwnKey(Verified caller) {
+        NodeKeys keys = roots.nodeKeys();
+        return keys.owns(caller.subject().node(), caller.key())
+                || !keys.isEnforced() && roots.inUse().successor().isEmpty();
+    }
+
+    /** Requires both: a certificate outlives a demotion, and this manager's state may be older than one. */
+    void requireManager(Optional<X509Certificate> shown) throws IOException {
+        Verified caller = caller(shown);
+        requireNode(caller);
+        if (caller.subject().role() != Role.MANAGER || !isManagerByState(caller)) {
+            throw notAManager(caller);
+        }
+    }
+
+    private boolean isManagerByState(Verified caller) throws IOException {
+        return !roots.isAheadOfState()
+                && swarm.read(state -> state.isManager(caller.subject().node()));
+    }
+
+    private static IOException notAManager(Verified caller) {
+        return new IOException("node " + caller.subject().node() + " is no manager");
+    }
+
+    /**
+     * Accepts a manager's certificate from:
+     *
+     * <ol>
+     *   <li>a member of Raft, even a demoted or removed one, because its vote may be needed to remove it;
+     *   <li>a manager by the state, which Raft is about to add;
+     *   <li>a holder of the newest root CA key, if this manager follows no other leader. It may be new, or have missed
+     *       the promotion of the node that leads now.
+     * </ol>
+     */
+    private void requireRaftPeer(Verified caller, X509Certificate shown, Calls call, byte[] request)
+            throws IOException {
+        String node = caller.subject().node();
+        if (caller.subject().role() != Role.MANAGER) {
+            throw notAManager(caller);
+        }
+        if (hasOwnKey(caller) && consensus.isMember(node)) {
+            return;
+        }
+        Optional<String> leader = consensus.leader().map(Peer::node);
+        if (leader.equals(Optional.of(node)) && holdsNewestRoot(shown, call, request)) {
+            return;
+        }
+        requireNotRemoved(node);
+        boolean isAccepted = hasOwnKey(caller) && isManagerByState(caller)
+                || leader.isEmpty() && holdsNewestRoot(shown, call, request);
+        if (!isAccepted) {
+            throw notAManager(caller);
+        }
+    }
+
+    /** During a rotation managers show certificates of the old root, and add one of the new root to their messages. */
+    private boolean holdsNewestRoot(X509Certificate shown, Calls call, byte[] request) throws IOException {
+        Optional<RootAuthority> next = roots.inUse().successor();
+        if (next.isEmpty() && !roots.nodeKeys().isEnforced()) {
+            return true;
+        }
+        X509Certificate newest =
+                next.map(RootAuthority::certificate).orElse(identity.roots().getLast());
+        if (Certificates.isSignedBy(shown, newest)) {
+            return true;
+        }
+        if (call != Calls.AGREE) {
+            return false;
+        }
+        var in = new ByteReader(request);
+        var _ = in.constant(Calls.class);
+        var _ = in.all(ByteReader::raw);
+        return !in.isAtEnd() && Certificates.endorses(in.raw(), shown, newest);
+    }
+}

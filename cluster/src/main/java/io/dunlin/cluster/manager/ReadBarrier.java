@@ -1,0 +1,25 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.state.Command;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Makes a manager's next read linearizable. A manager that is partitioned or has just restarted may not know of a
+ * demotion or a rotation yet, and must not hand out keys on that basis.
+ *
+ * @param self this manager's node
+ */
+record ReadBarrier(String self, Agreement swarm, Host host) {
+    /**
+     * Commits a command without effect, and waits until this manager has applied it.
+     *
+     * @throws IOException if there is no quorum
+     */
+    void await() throws IOException {
+        long number = TimeUnit.MILLISECONDS.toMicros(host.clock().millis()); // as Requests numbers them
+        Manager.require(swarm.change(new Command.Detach("", self, "")));
+        var _ = swarm.find(state -> Optional.of(number).filter(_ -> state.hasApplied(self, number)));
+    }
+}

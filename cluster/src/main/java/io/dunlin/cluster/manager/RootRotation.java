@@ -1,0 +1,248 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.link.CallLinks;
+import io.dunlin.cluster.link.Calls;
+import io.dunlin.cluster.link.Link;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NodeEntry;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Rotates the root CA so that a former manager cannot follow (ADR 36). The new private key never enters the log.
+ *
+ * <ol>
+ *   <li>The manager that was asked creates a root and commits its certificate ({@code ProposeRoot}). From then on a node
+ *       id is accepted only with that node's own key.
+ *   <li>Every manager fetches the private key from one that has it, stores it, and confirms ({@code HoldsRoot}).
+ *   <li>Once a majority has the key, {@code RotateRoot} makes nodes trust both roots. It also replaces the key of the
+ *       secrets and the join tokens.
+ *   <li>Nodes renew their certificates, and managers confirm that they trust the new root. One that is offline does so
+ *       when it returns.
+ *   <li>After the last one the state drops the old root, and gossip switches to the keys of the new one.
+ * </ol>
+ *
+ * <p>Each manager runs its part of this on one virtual thread. Thread-safe.
+ */
+final class RootRotation implements Closeable {
+    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long a rotation waits for all managers, and then for a majority. */
+    private static final Duration FOR_ALL = Duration.ofSeconds(2);
+
+    private static final Duration FOR_MAJORITY = Duration.ofSeconds(15);
+
+    private final String self;
+    private final Agreement swarm;
+    private final Roots roots;
+    private final Identity identity;
+    private final Vault vault;
+    private final AddressBook book;
+    private final CallLinks calls;
+    private final Host host;
+    private final Thread thread;
+
+    /** The root that this manager has created and not stored yet. */
+    private volatile Optional<RootAuthority> created = Optional.empty();
+
+    private volatile String trouble = "";
+
+    RootRotation(Caller.Office office, CallLinks calls, Host host) {
+        this.self = office.consensus().seat().self().node();
+        this.swarm = office.swarm();
+        this.roots = office.registrar().roots();
+        this.identity = office.identity();
+        this.vault = office.vault();
+        this.book = office.book();
+        this.calls = calls;
+        this.host = host;
+        this.thread = Thread.ofVirtual().name("dunlin-root-rotation").start(this::run);
+    }
+
+    /** Starts a rotation, and returns when nodes have been told to renew their certificates. */
+    void rotate() throws IOException {
+        if (swarm.read(ClusterState::level) < ClusterState.OF_NODE_KEYS) {
+            Manager.require(swarm.change(new Command.RaiseLevel(ClusterState.OF_NODE_KEYS)));
+        }
+        if (!roots.nodeKeys().isEnforced()) {
+            collectKeys();
+        }
+        try {
+            RootAuthority next = RootAuthority.create(
+                    swarm.read(ClusterState::swarm), host.clock().instant(), host.random());
+            String certificate = next.certificatePem();
+            created = Optional.of(next);
+            Manager.require(swarm.change(new Command.ProposeRoot(certificate)));
+            Predicate<ClusterState> isProposed = state -> state.nextRoot().equals(certificate);
+            await(
+                    FOR_ALL,
+                    isProposed.and(state -> state.managersWithoutNextRoot().isEmpty()));
+            await(FOR_MAJORITY, isProposed.and(ClusterState::hasMajorityNextRoot));
+            Manager.require(swarm.change(vault.rotation(next)));
+            var _ = swarm.find(state -> Optional.of(certificate).filter(state.roots()::contains));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot create the swarm's next root CA", e);
+        }
+    }
+
+    /** Makes all nodes call again, and waits until the keys that earlier versions gave them have been recorded. */
+    private void collectKeys() throws IOException {
+        var _ = swarm.find(state -> Optional.of(state.level()).filter(level -> level >= ClusterState.OF_NODE_KEYS));
+        var _ = swarm.heard(
+                swarm.read(state -> state.nodes().stream().map(NodeEntry::id).collect(Collectors.toSet())));
+        int before;
+        do {
+            before = roots.nodeKeys().size();
+            host.pause(RETRY.plus(POLL));
+        } while (roots.nodeKeys().size() > before);
+    }
+
+    private void await(Duration limit, Predicate<ClusterState> condition) throws IOException {
+        long end = host.end(limit);
+        while (!swarm.read(condition::test) && !host.isOver(end)) {
+            host.pause(POLL.dividedBy(5));
+        }
+    }
+
+    /** Returns what keeps this manager from doing its part; empty if nothing does. */
+    String trouble() {
+        return trouble;
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                host.pause(step() ? POLL : RETRY);
+            }
+        } catch (InterruptedIOException e) {
+            trouble = ""; // the manager was closed
+        }
+    }
+
+    private boolean step() {
+        try {
+            roots.store();
+            identity.store();
+            if (swarm.leader().isEmpty()) {
+                findMissedCompletion();
+            } else {
+                new KeyBinder(swarm).bind(self, identity.key(), identity.key());
+                followRotation();
+            }
+            trouble = "";
+            return true;
+        } catch (IOException | GeneralSecurityException | MalformedBytes e) {
+            trouble = "this manager cannot update its root CA or its certificate: " + e.getMessage();
+            return false;
+        }
+    }
+
+    /** @param isTrusted whether the rotation has begun, as opposed to having been proposed */
+    private record Wanted(String root, boolean isTrusted) {}
+
+    private Optional<Wanted> wanted() throws IOException {
+        return swarm.read(state -> state.managersWithoutNextRoot().contains(self)
+                ? Optional.of(new Wanted(state.nextRoot(), state.roots().contains(state.nextRoot())))
+                : Optional.empty());
+    }
+
+    private void followRotation() throws IOException, GeneralSecurityException {
+        Optional<Wanted> wanted = wanted();
+        if (wanted.isEmpty()) {
+            return;
+        }
+        String root = wanted.get().root();
+        if (roots.successor(root).isEmpty()) {
+            Optional<RootAuthority> next = obtain(root);
+            if (next.isEmpty() && wanted.get().isTrusted()) {
+                throw new IOException("no manager that has the key of the new root CA is reachable");
+            }
+            if (next.isEmpty()) {
+                host.pause(RETRY); // a proposal whose author has failed does no harm, and the next one replaces it
+                return;
+            }
+            // While the log is replayed, an abandoned proposal must not displace the key of a later one.
+            new ReadBarrier(self, swarm, host).await();
+            if (!swarm.read(ClusterState::nextRoot).equals(root)) {
+                return;
+            }
+            roots.hold(next.get());
+        }
+        roots.store();
+        identity.store();
+        Manager.require(
+                swarm.change(new Command.HoldsRoot(self, root, wanted.get().isTrusted())));
+    }
+
+    private Optional<RootAuthority> obtain(String root) throws IOException, GeneralSecurityException {
+        Optional<RootAuthority> own = created;
+        if (own.isPresent() && own.get().isOf(root)) {
+            return own;
+        }
+        byte[] request = new ByteWriter().constant(Calls.ROOT_KEY).text(root).toBytes();
+        for (InetSocketAddress manager : book.others(self)) {
+            try {
+                RootAuthority fetched = RootAuthority.read(
+                        calls.call(manager, request, CALL_TIMEOUT).text());
+                if (fetched.isOf(root)) {
+                    return Optional.of(fetched);
+                }
+            } catch (IOException | MalformedBytes e) {
+                // Another manager may have it. The caller reports it if none does.
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * A manager that was offline when a rotation completed shows a certificate that nobody trusts any more, so Raft cannot
+     * tell it. Another manager's certificate does: managers serve under the new root only after the completion.
+     */
+    private void findMissedCompletion() throws IOException, GeneralSecurityException {
+        Optional<RootAuthority> next = roots.inUse().successor();
+        if (next.isEmpty()) {
+            return;
+        }
+        for (InetSocketAddress manager : book.others(self)) {
+            if (servesUnder(manager, next.get())) {
+                roots.complete(next.get());
+                identity.trust(List.of(next.get().certificatePem()));
+                calls.reset();
+                return;
+            }
+        }
+        host.pause(RETRY);
+    }
+
+    private boolean servesUnder(InetSocketAddress manager, RootAuthority root) {
+        try (Link link = Link.connect(manager, identity.tls(), RETRY)) {
+            return link.certificate().filter(root::hasSigned).isPresent();
+        } catch (IOException e) {
+            return false; // unreachable managers are reported as a lost quorum
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        try {
+            var _ = thread.join(CALL_TIMEOUT); // it must not write to a directory that is about to be cleared
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.dunlin.cluster.state;
+
+import io.dunlin.cluster.bytes.ByteReader;
+import io.dunlin.cluster.bytes.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Binds node ids to public keys, so that a certificate forged with a former root CA key cannot claim another node's id.
+ * Keys are named by their digests.
+ *
+ * <p>A node's id is the digest of the key that it joined with, so most nodes need no entry. Versions before format level
+ * 6 made a new key with each certificate, and those keys are recorded here. Immutable.
+ */
+public final class NodeKeys {
+    public static final NodeKeys NONE = new NodeKeys(false, new TreeMap<>());
+
+    /** The keys of a node's worker and manager, and those of renewals whose response may have been lost. */
+    private static final int MAX_PER_NODE = 4;
+
+    private final boolean isEnforced;
+    private final SortedMap<String, List<String>> byNode;
+
+    private NodeKeys(boolean isEnforced, SortedMap<String, List<String>> byNode) {
+        this.isEnforced = isEnforced;
+        this.byNode = byNode;
+    }
+
+    /** Whether managers refuse other keys. They do from the first root CA rotation at format level 6 on. */
+    public boolean isEnforced() {
+        return isEnforced;
+    }
+
+    /** Whether the key is known to be the node's own. */
+    public boolean owns(String node, String key) {
+        return node.equals(key) || isRecorded(node, key);
+    }
+
+    public boolean isRecorded(String node, String key) {
+        return byNode.getOrDefault(node, List.of()).contains(key);
+    }
+
+    /** Whether the node may use this key. A node that runs an earlier version is trusted on first use. */
+    public boolean accepts(NodeEntry node, String key) {
+        return !isEnforced
+                || owns(node.id(), key)
+                || node.level() < ClusterState.OF_NODE_KEYS && !byNode.containsKey(node.id());
+    }
+
+    /** The number of recorded keys. */
+    public int size() {
+        return byNode.values().stream().mapToInt(List::size).sum();
+    }
+
+    NodeKeys enforced() {
+        return new NodeKeys(true, byNode);
+    }
+
+    NodeKeys with(Command.BindKey bind) {
+        var keys = new ArrayList<>(byNode.getOrDefault(bind.node(), List.of()));
+        for (String key : List.of(bind.shown(), bind.key())) {
+            keys.remove(key);
+            keys.add(key);
+        }
+        var next = new TreeMap<>(byNode);
+        next.put(bind.node(), List.copyOf(keys.subList(Math.max(0, keys.size() - MAX_PER_NODE), keys.size())));
+        return new NodeKeys(isEnforced, next);
+    }
+
+    NodeKeys without(String node) {
+        var next = new TreeMap<>(byNode);
+        next.remove(node);
+        return new NodeKeys(isEnforced, next);
+    }
+
+    void write(ByteWriter out) {
+        out.flag(isEnforced)
+                .all(
+                        byNode.entrySet(),
+                        (each, node) -> each.text(node.getKey()).all(node.getValue(), ByteWriter::text));
+    }
+
+    static NodeKeys read(ByteReader in) {
+        boolean isEnforced = in.flag();
+        var byNode = new TreeMap<String, List<String>>();
+        in.all(each -> Map.entry(each.text(), each.all(ByteReader::text)))
+                .forEach(node -> byNode.put(node.getKey(), node.getValue()));
+        return new NodeKeys(isEnforced, byNode);
+    }
+}

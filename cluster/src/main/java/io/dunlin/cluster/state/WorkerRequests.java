@@ -1,0 +1,139 @@
+package io.dunlin.cluster.state;
+
+import io.dunlin.cluster.state.Command.Attach;
+import io.dunlin.cluster.state.Command.Detach;
+import io.dunlin.cluster.state.Command.OfferTasks;
+import io.dunlin.cluster.state.Command.ReportTasks;
+import io.dunlin.cluster.state.Outcome.Reason;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Authorizes and bounds a worker's request before it enters the Raft log. These rules are stricter than those of {@link
+ * ClusterState#apply}, which cannot change: an old log must replay to the same state.
+ */
+public final class WorkerRequests {
+    /** Well above the 63 characters of an endpoint's name and the 25 of an id. */
+    private static final int MAX_NAME = 255;
+
+    private static final int MAX_ADDRESSES = 16;
+    private static final int MAX_TASK_KINDS = 32;
+
+    /** An IPv6 subnet sets no limit of its own. */
+    private static final int MAX_ENDPOINTS_PER_NETWORK = 16_384;
+
+    private static final int MAX_REPORT_TEXT = 500;
+
+    /** The node shortens the name of its ingress endpoint to one DNS label. */
+    private static final int MAX_INGRESS_NAME = 63;
+
+    private WorkerRequests() {}
+
+    /** Whether a worker may send this kind of request at all: it changes only what is the sender's own. */
+    public static boolean isOwn(Request request) {
+        return Permissions.isOwn(request.asker(), request.command());
+    }
+
+    /** Returns the refusal that any manager can give, however far behind its state is. */
+    public static Optional<Outcome> checkForm(Request request) {
+        if (!isOwn(request)) {
+            return Optional.of(Permissions.notAManager());
+        }
+        return switch (request.command()) {
+            case Attach(var network, String _, var endpoint, var wanted) ->
+                checkCount("addresses", wanted, MAX_ADDRESSES).or(() -> checkNames(Stream.of(network, endpoint)));
+            case Detach(var network, String _, var endpoint) -> checkNames(Stream.of(network, endpoint));
+            case OfferTasks(String _, var means) ->
+                checkCount("kinds of tasks", means.kinds(), MAX_TASK_KINDS)
+                        .or(() -> checkNames(means.kinds().stream()));
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<Outcome> checkCount(String what, List<?> items, int max) {
+        return items.size() <= max
+                ? Optional.empty()
+                : Optional.of(Outcome.refused(
+                        Reason.INVALID, "the request has " + items.size() + " " + what + ": the limit is " + max));
+    }
+
+    private static Optional<Outcome> checkNames(Stream<String> names) {
+        return names.filter(name -> name.length() > MAX_NAME || name.chars().anyMatch(Character::isISOControl))
+                .findFirst()
+                .map(name -> Outcome.refused(
+                        Reason.INVALID,
+                        "invalid name of " + name.length() + " characters: expected at most " + MAX_NAME
+                                + ", and no control characters"));
+    }
+
+    /** Returns the refusal that depends on the state. Only the leader's state is sure to have the worker's latest task. */
+    public static Optional<Outcome> checkAgainst(ClusterState state, Request request) {
+        if (!(request.command() instanceof Attach attach)) {
+            return Optional.empty();
+        }
+        Optional<NetworkEntry> found =
+                state.network(attach.network()).filter(each -> each.id().equals(attach.network()));
+        if (found.isEmpty()) {
+            return Optional.of(Networks.notFound(attach.network()));
+        }
+        NetworkEntry network = found.get();
+        if (!network.isAttachable() && !isOwnIngress(state, attach) && !state.isOfTask(attach)) {
+            return Optional.of(Outcome.refused(
+                    Reason.NOT_ALLOWED,
+                    "network " + network.name() + " is not attachable: only the swarm's own tasks are in it"
+                            + " (\"network create --attachable\" makes others)"));
+        }
+        boolean isNew =
+                state.addresses(network.id(), attach.node(), attach.endpoint()).isEmpty();
+        if (isNew && state.endpoints(network.id(), attach.node()).size() >= MAX_ENDPOINTS_PER_NETWORK) {
+            return Optional.of(Outcome.refused(
+                    Reason.EXHAUSTED,
+                    "this node already has " + MAX_ENDPOINTS_PER_NETWORK + " endpoints in network " + network.name()));
+        }
+        return Optional.empty();
+    }
+
+    /** A port in host mode is opened only by the nodes that are in the network already. */
+    private static boolean isOwnIngress(ClusterState state, Attach attach) {
+        String name = ClusterState.ENTRANCE
+                + state.node(attach.node()).map(NodeEntry::name).orElse("");
+        if (!attach.endpoint().equals(name.substring(0, Math.min(name.length(), MAX_INGRESS_NAME)))) {
+            return false;
+        }
+        boolean hasTaskThere = state.tasksOn(attach.node()).stream()
+                .flatMap(task -> state.service(task.service()).stream())
+                .anyMatch(service -> service.network().equals(attach.network()));
+        return state.services().stream()
+                .filter(service -> service.network().equals(attach.network()))
+                .flatMap(service -> service.ports().stream())
+                .anyMatch(port -> !port.isOnHost() || hasTaskThere);
+    }
+
+    /**
+     * Removes what the state would ignore from a report: other nodes' tasks, repetitions and long texts. Refusing it
+     * instead would make the worker repeat it for ever.
+     */
+    public static Request trimmed(ClusterState state, Request request) {
+        if (!(request.command() instanceof ReportTasks(var node, var reports))) {
+            return request;
+        }
+        Set<String> own = state.tasksOn(node).stream().map(TaskEntry::id).collect(Collectors.toSet());
+        var latest = new LinkedHashMap<String, TaskReport>();
+        for (TaskReport report : reports) {
+            if (own.contains(report.task())) {
+                String text = report.text().substring(0, Math.min(report.text().length(), MAX_REPORT_TEXT));
+                latest.put(report.task(), new TaskReport(report.task(), report.phase(), text));
+            }
+        }
+        return new Request(
+                request.asker(),
+                request.number(),
+                request.answeredBelow(),
+                request.nowMillis(),
+                new ReportTasks(node, List.copyOf(latest.values())));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.cluster.link;
+
+import org.jspecify.annotations.NullMarked;
