@@ -1,6 +1,7 @@
 /** TCP and UDP in user space: {@link io.dunlin.tcp.TcpStack} and {@link io.dunlin.tcp.UdpStack} are the protocols alone, and {@link io.dunlin.tcp.sockets.SocketHost} has Java's sockets on it. */
 module io.dunlin.tcp {
     requires transitive io.dunlin.vxlan;
+    requires jdk.net;
     requires static transitive org.jspecify;
 
     exports io.dunlin.tcp;

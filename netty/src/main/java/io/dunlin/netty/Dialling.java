@@ -1,6 +1,7 @@
 package io.dunlin.netty;
 
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.TcpSockets;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.ConnectTimeoutException;
@@ -8,6 +9,7 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +22,7 @@ final class Dialling {
     private final InetSocketAddress remote;
     private final ChannelPromise promise;
     private @Nullable Future<?> timeout;
+    private @Nullable Future<?> neighborCheck;
 
     Dialling(Channel channel, InetSocketAddress remote, ChannelPromise promise) {
         this.channel = channel;
@@ -72,6 +75,29 @@ final class Dialling {
         }
     }
 
+    /** Fails the attempt if it gets no answer and nobody has the address. The check may block, so it runs off the event loop. */
+    void watchNeighbor(SocketHost host, InetSocketAddress address, Consumer<Throwable> failed) {
+        Promise<Boolean> assigned = channel.eventLoop().newPromise();
+        assigned.addListener(_ -> {
+            if (!assigned.isSuccess()) {
+                failed.accept(assigned.cause());
+            }
+        });
+        Runnable check = () -> {
+            try {
+                host.tcpSockets().requireNeighbor(address.getAddress());
+                assigned.setSuccess(true);
+            } catch (NoRouteToHostException e) {
+                assigned.setFailure(e);
+            }
+        };
+        neighborCheck = channel.eventLoop()
+                .schedule(
+                        () -> Thread.startVirtualThread(check),
+                        TcpSockets.NEIGHBOR_TIMEOUT.toNanos(),
+                        TimeUnit.NANOSECONDS);
+    }
+
     /** Returns false if the program has cancelled the attempt. */
     boolean succeed() {
         endTimeout();
@@ -86,6 +112,9 @@ final class Dialling {
     private void endTimeout() {
         if (timeout != null) {
             timeout.cancel(false);
+        }
+        if (neighborCheck != null) {
+            neighborCheck.cancel(false);
         }
     }
 }

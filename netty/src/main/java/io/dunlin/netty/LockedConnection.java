@@ -3,16 +3,12 @@ package io.dunlin.netty;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.wire.IpAddress;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +23,6 @@ final class LockedConnection implements WritableByteChannel {
     private final InetSocketAddress remote;
     private final ByteBufAllocator allocator;
 
-    /** So much room is worth the next write: a quarter of all. */
-    private final int enoughRoom;
-
     // What the event loop knows. It writes these under the lock, so it reads them without, and others read them under
     // the lock.
 
@@ -43,7 +36,6 @@ final class LockedConnection implements WritableByteChannel {
         this.tcp = tcp;
         this.remote = remote;
         this.allocator = allocator;
-        this.enoughRoom = host.withTcp(_ -> tcp.room() / 4);
     }
 
     /**
@@ -69,20 +61,9 @@ final class LockedConnection implements WritableByteChannel {
             ByteBufAllocator allocator,
             Runnable news)
             throws IOException {
-        int port = local == null ? 0 : local.getPort();
-        TcpConnection begun = host.withTcp(tcp -> Optional.ofNullable(
-                        host.isClosed()
-                                ? null
-                                : tcp.connect(IpAddress.of(remote.getAddress()), remote.getPort(), port, news)))
-                .orElseThrow(() -> new NoRouteToHostException("No address of this endpoint, or no port of its own"));
+        TcpConnection begun = host.tcpSockets().connect(remote, local, news);
         var connection = new LockedConnection(host, begun, remote, allocator);
         connection.onNews(news);
-        if (local != null
-                && !local.getAddress().isAnyLocalAddress()
-                && !local.getAddress().equals(connection.local().getAddress())) {
-            connection.close(true);
-            throw new BindException("Cannot assign requested address");
-        }
         return connection;
     }
 
@@ -114,7 +95,7 @@ final class LockedConnection implements WritableByteChannel {
     }
 
     private boolean isRoomThere() {
-        return tcp.room() >= enoughRoom || tcp.failure() != null;
+        return tcp.isWritable() || tcp.failure() != null;
     }
 
     void set(boolean isImmediate, boolean isKeptAlive) {
@@ -243,18 +224,11 @@ final class LockedConnection implements WritableByteChannel {
 
     @Override
     public void close() {
-        close(false);
+        close(-1);
     }
 
-    /** @param isAtOnce whether what was written and has not arrived is given up */
-    void close(boolean isAtOnce) {
-        change(() -> {
-            tcp.onChange(() -> {});
-            if (isAtOnce) {
-                tcp.abort();
-            } else {
-                tcp.close();
-            }
-        });
+    /** Closes the connection with the given value of SO_LINGER. Blocks if that is positive. */
+    void close(int lingerSeconds) {
+        host.tcpSockets().close(tcp, lingerSeconds);
     }
 }

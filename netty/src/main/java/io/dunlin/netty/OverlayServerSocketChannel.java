@@ -3,7 +3,6 @@ package io.dunlin.netty;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpListener;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.wire.IpAddress;
 import io.netty.channel.AbstractServerChannel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
@@ -14,7 +13,6 @@ import io.netty.channel.socket.DefaultServerSocketChannelConfig;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.ServerSocketChannelConfig;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -124,10 +122,7 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
         if (host.isClosed()) {
             throw new ClosedChannelException();
         }
-        IpAddress at = asked.getAddress().isAnyLocalAddress() ? null : IpAddress.of(asked.getAddress());
-        TcpListener tcp = host.withTcp(stack ->
-                        Optional.ofNullable(stack.listen(at, asked.getPort(), config.getBacklog(), place::look)))
-                .orElseThrow(() -> new BindException("Address already in use"));
+        TcpListener tcp = host.tcpSockets().listen(asked, config.getBacklog(), place::look);
         listening = new Listening(host, tcp, new InetSocketAddress(asked.getAddress(), tcp.port()));
     }
 

@@ -30,6 +30,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ConnectionPendingException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -328,7 +329,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         }
         LockedConnection mine = connection;
         if (mine != null) {
-            mine.close(config.getSoLinger() == 0);
+            mine.close(config.getSoLinger());
         }
     }
 
@@ -366,6 +367,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
             try {
                 connection = LockedConnection.dial(place.host(), remote, local, config.getAllocator(), place::look);
                 applyOptions();
+                attempt.watchNeighbor(place.host(), remote, this::giveUp);
             } catch (IOException e) {
                 giveUp(annotateConnectException(e, attempt.remote()));
             }
@@ -378,6 +380,12 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
                 attempt.fail(cause);
                 close();
             }
+        }
+
+        /** Moves a close that lingers off the event loop. */
+        @Override
+        protected @Nullable Executor prepareToClose() {
+            return isActive() && config.getSoLinger() > 0 ? Thread::startVirtualThread : null;
         }
 
         @Override

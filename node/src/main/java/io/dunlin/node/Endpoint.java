@@ -12,6 +12,7 @@ import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.wire.MacAddress;
 import java.io.IOException;
 import java.net.BindException;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
@@ -29,8 +30,11 @@ public final class Endpoint implements AutoCloseable {
     /** What is told of it. Under the node's lock. */
     private EndpointRecord record;
 
-    /** Made when it is asked for; it ends with the device. Under this. */
+    /** Started on first use, or at once for {@link EndpointSpec#sockets}. It is closed with the device. Guarded by this. */
     private @Nullable SocketHost sockets;
+
+    /** Whether the program has asked for the sockets. Guarded by this. */
+    private boolean areSocketsInUse;
 
     Endpoint(
             OverlayNetwork network,
@@ -49,6 +53,9 @@ public final class Endpoint implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of(KeptRoutes.start(
                         spec.name(), () -> network.node().platform().restoreRoutes(spec)));
+        if (spec.isForSockets() && device instanceof MemoryDevice memory) {
+            this.sockets = network.sockets().open(network, spec, options, memory);
+        }
     }
 
     public EndpointSpec spec() {
@@ -73,7 +80,17 @@ public final class Endpoint implements AutoCloseable {
      *
      * @throws IllegalStateException if the endpoint has a TUN device
      */
-    public MemoryDevice packets() {
+    public synchronized MemoryDevice packets() {
+        MemoryDevice memory = memoryDevice();
+        if (sockets != null && !areSocketsInUse) {
+            memory.takeBack();
+            sockets.close();
+            sockets = null;
+        }
+        return memory;
+    }
+
+    private MemoryDevice memoryDevice() {
         if (device instanceof MemoryDevice memory) {
             return memory;
         }
@@ -118,16 +135,14 @@ public final class Endpoint implements AutoCloseable {
      */
     public synchronized SocketHost socketHost() {
         if (sockets == null) {
-            NodeContext node = network.node();
-            sockets = new SocketHost(
-                    spec.name(),
-                    packets(),
-                    spec.addresses(),
-                    new EndpointNames(network),
-                    node.nanoClock(),
-                    node.entropy());
+            sockets = network.sockets().open(network, spec, options, memoryDevice());
         }
+        areSocketsInUse = true;
         return sockets;
+    }
+
+    synchronized Optional<SocketHost> startedSockets() {
+        return Optional.ofNullable(sockets);
     }
 
     /**
@@ -191,10 +206,14 @@ public final class Endpoint implements AutoCloseable {
         }
     }
 
-    /** Detaches it. Idempotent. */
+    /**
+     * Detaches it. Idempotent. If it has sockets, this first waits up to the {@linkplain NodeOptions#drainTimeout drain timeout} until the data of closed connections has arrived,
+     * and then resets the remaining connections.
+     */
     @Override
     public void close() throws IOException {
         routes.ifPresent(KeptRoutes::close);
+        network.sockets().shutDown(List.of(this));
         network.detach(this);
     }
 }

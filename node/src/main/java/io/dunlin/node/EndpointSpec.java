@@ -31,6 +31,9 @@ public record EndpointSpec(
     /** Name of the interface unless another is asked for. */
     public static final String DEFAULT_DEVICE = "dunlin0";
 
+    /** Marks {@link #sockets} by its identity, because released programs rule out both another component and another kind of {@link Place}. */
+    private static final Place FOR_SOCKETS = new Place.InMemory();
+
     /** Where an endpoint's packets come from and go to. */
     public sealed interface Place {
         /** A TUN device in the network namespace that the path names, such as {@code /run/netns/web1}. */
@@ -104,9 +107,14 @@ public record EndpointSpec(
         return new EndpointSpec(name, addresses, device, new Place.InMemory(), routes, service, weight);
     }
 
-    /** No device: the program dials and listens through {@link Endpoint#socketFactory} and {@link Endpoint#serverSocketFactory}. The same as {@link #inMemory}. */
+    /** No device: the program dials and listens through {@link Endpoint#socketFactory} and {@link Endpoint#serverSocketFactory}. It equals {@link #inMemory}, except that the endpoint refuses connections from the start instead of queuing their packets. */
     public EndpointSpec sockets() {
-        return inMemory();
+        return new EndpointSpec(name, addresses, device, FOR_SOCKETS, routes, service, weight);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // See FOR_SOCKETS.
+    boolean isForSockets() {
+        return place == FOR_SOCKETS;
     }
 
     /** Stands behind this service. */

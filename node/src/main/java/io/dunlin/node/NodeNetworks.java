@@ -13,12 +13,19 @@ import java.util.Map;
 /** The networks that a node takes part in, in the order they were made. Under the node's lock. */
 final class NodeNetworks {
     private final NodeContext node;
+    private final NodeSockets sockets;
     private final NodeEncryption encryption;
     private final Map<String, OverlayNetwork> networks = new LinkedHashMap<>();
 
-    NodeNetworks(NodeContext node) {
+    NodeNetworks(NodeContext node, NodeSockets sockets) {
         this.node = node;
+        this.sockets = sockets;
         this.encryption = new NodeEncryption(node.name(), node.config().aead(), node.dataPaths(), this::isEncrypting);
+    }
+
+    /** Needs no lock. */
+    NodeSockets sockets() {
+        return sockets;
     }
 
     NodeEncryption encryption() {
@@ -110,7 +117,7 @@ final class NodeNetworks {
         IOException failure = null;
         for (OverlayNetwork network : new ArrayList<>(networks.values()).reversed()) {
             try {
-                network.close();
+                network.closeWithoutDraining();
             } catch (IOException e) {
                 failure = e;
             }

@@ -3,6 +3,7 @@ package io.dunlin.node;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -11,23 +12,43 @@ import org.jspecify.annotations.Nullable;
  * break programs that take a record apart.
  */
 public final class NodeOptions {
-    public static final NodeOptions DEFAULT = new NodeOptions(null, GatewayRules.DEFAULT);
+    public static final NodeOptions DEFAULT = new NodeOptions(null, GatewayRules.DEFAULT, Duration.ofSeconds(5));
 
     private final @Nullable IpAddress advertise;
     private final GatewayRules gateway;
+    private final Duration drainTimeout;
 
-    private NodeOptions(@Nullable IpAddress advertise, GatewayRules gateway) {
+    private NodeOptions(@Nullable IpAddress advertise, GatewayRules gateway, Duration drainTimeout) {
         this.advertise = advertise;
         this.gateway = gateway;
+        this.drainTimeout = drainTimeout;
     }
 
     /** Says which addresses beyond the overlay workloads reach, as far as {@link EndpointOptions#gateway} lets them. */
     public NodeOptions gateway(GatewayRules rules) {
-        return new NodeOptions(advertise, rules);
+        return new NodeOptions(advertise, rules, drainTimeout);
     }
 
     public GatewayRules gateway() {
         return gateway;
+    }
+
+    /**
+     * Sets how long closing an endpoint, a network or the node waits for peers to acknowledge the data of closed {@linkplain Endpoint#socketFactory sockets}. Connections that take
+     * longer are reset. The default of 5 seconds leaves time for the resets before a container runtime kills the process.
+     *
+     * @param timeout the limit for one call of {@code close}; zero resets all connections at once
+     * @throws IllegalArgumentException if the timeout is negative
+     */
+    public NodeOptions drainTimeout(Duration timeout) {
+        if (timeout.isNegative()) {
+            throw new IllegalArgumentException("drain timeout must not be negative: " + timeout);
+        }
+        return new NodeOptions(advertise, gateway, timeout);
+    }
+
+    public Duration drainTimeout() {
+        return drainTimeout;
     }
 
     /** Has other nodes send to this address, which a one-to-one NAT translates to the data path's own. They see it as the sender. */
@@ -38,7 +59,7 @@ public final class NodeOptions {
             throw new IllegalArgumentException(
                     "the data path cannot be reached at " + parsed + ": give the address of one host to advertise");
         }
-        return new NodeOptions(parsed, gateway);
+        return new NodeOptions(parsed, gateway, drainTimeout);
     }
 
     /** The rules of a node's gateways, with the ports closed by which it talks to other nodes. */
@@ -87,16 +108,18 @@ public final class NodeOptions {
     public boolean equals(@Nullable Object other) {
         return other instanceof NodeOptions that
                 && Objects.equals(advertise, that.advertise)
-                && gateway.equals(that.gateway);
+                && gateway.equals(that.gateway)
+                && drainTimeout.equals(that.drainTimeout);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(advertise, gateway);
+        return Objects.hash(advertise, gateway, drainTimeout);
     }
 
     @Override
     public String toString() {
-        return "advertise " + (advertise == null ? "nothing" : advertise) + ", gateway " + gateway;
+        return "advertise " + (advertise == null ? "nothing" : advertise) + ", gateway " + gateway + ", drain timeout "
+                + drainTimeout;
     }
 }

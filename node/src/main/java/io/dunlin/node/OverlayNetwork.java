@@ -476,6 +476,10 @@ public final class OverlayNetwork implements AutoCloseable {
         return node;
     }
 
+    NodeSockets sockets() {
+        return siblings.sockets();
+    }
+
     /** What its addresses are for. */
     SubnetPlan plan() {
         return plan;
@@ -504,15 +508,20 @@ public final class OverlayNetwork implements AutoCloseable {
     /** Closes a network that has no endpoint yet. */
     void abandon() {
         try {
-            close();
+            closeWithoutDraining();
         } catch (IOException e) {
             throw new UncheckedIOException(e); // only devices fail so
         }
     }
 
-    /** Detaches all endpoints, the last one first, and forgets the network. Idempotent. */
+    /** Detaches all endpoints, the last one first, and forgets the network. Their sockets are drained as by {@link Endpoint#close}, with one timeout for all. Idempotent. */
     @Override
     public void close() throws IOException {
+        sockets().shutDown(endpoints());
+        closeWithoutDraining();
+    }
+
+    void closeWithoutDraining() throws IOException {
         node.change(() -> {
             if (closed) {
                 return;

@@ -12,6 +12,7 @@ import io.dunlin.node.platform.Platform;
 import io.dunlin.node.records.ServiceRecord;
 import io.dunlin.node.services.HealthChecks;
 import io.dunlin.node.workers.WarmUp;
+import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -117,15 +118,14 @@ public final class OverlayNode implements AutoCloseable {
         int mtu = config.underlayMtu() != 0
                 ? config.underlayMtu()
                 : Math.min(platform.underlayMtu(dataPath), LARGEST_PACKET); // a loopback interface says 65,536
-        return new OverlayNode(
-                config, dataPath, reachedAt, options.gatewayOf(config), mtu, managers, platform, nanoClock);
+        return new OverlayNode(config, dataPath, reachedAt, options, mtu, managers, platform, nanoClock);
     }
 
     private OverlayNode(
             NodeConfig config,
             IpAddress dataPath,
             IpAddress reachedAt,
-            GatewayRules gatewayRules,
+            NodeOptions options,
             int underlayMtu,
             @Nullable Managers managers,
             Platform platform,
@@ -136,7 +136,7 @@ public final class OverlayNode implements AutoCloseable {
                     config,
                     dataPath,
                     reachedAt,
-                    gatewayRules,
+                    options.gatewayOf(config),
                     underlayMtu,
                     platform,
                     nanoClock,
@@ -144,7 +144,7 @@ public final class OverlayNode implements AutoCloseable {
                     ENTROPY.get(),
                     this::reviseHealth,
                     endings);
-            this.networks = new NodeNetworks(context);
+            this.networks = new NodeNetworks(context, new NodeSockets(context, options.drainTimeout()));
             this.health = new HealthChecks(
                     context.lock(), HealthChecks.time(config.name()), HealthChecks.questions(), context.errors());
             endings.add(Endings.Part.HEALTH, health::stop);
@@ -350,6 +350,11 @@ public final class OverlayNode implements AutoCloseable {
         return report;
     }
 
+    /** Returns the memory that the node's TCP connections share: those of sockets, published ports and gateways. */
+    public BufferBudget bufferBudget() {
+        return context.bufferBudget();
+    }
+
     /** What it has done so far. */
     public NodeStats stats() {
         return context.dataPaths().stats(context.errors());
@@ -438,9 +443,27 @@ public final class OverlayNode implements AutoCloseable {
         }
     }
 
-    /** Ends networks, gossip, workers and sockets, in this order. Idempotent. Where it gossips, saying goodbye takes up to a second. */
+    /**
+     * Waits until the peers have acknowledged the data of all closed {@linkplain Endpoint#socketFactory sockets}, for at most the {@linkplain NodeOptions#drainTimeout drain timeout}.
+     * Open sockets are not affected. {@link #close} does this itself; call it before anything else that cuts the node off from its peers.
+     */
+    public void drainSockets() {
+        networks.sockets().drain(endpoints());
+    }
+
+    private List<Endpoint> endpoints() {
+        return networks().stream()
+                .flatMap(network -> network.endpoints().stream())
+                .toList();
+    }
+
+    /**
+     * Drains the sockets of all endpoints as {@link Endpoint#close} does, with one timeout for all. Then stops networks, gossip and workers, in this order. Leaving a gossip cluster
+     * takes up to a second. Idempotent.
+     */
     @Override
     public void close() throws IOException {
+        networks.sockets().shutDown(endpoints());
         cluster.stop();
         synchronized (context.lock()) {
             if (closed) {

@@ -93,7 +93,7 @@ class EndpointSocketsTest {
                 listening.send("answer".getBytes(UTF_8), question.sender());
                 assertThat(socket.receive(SOON).toBytes()).asString(UTF_8).isEqualTo("answer");
             }
-            assertThatThrownBy(() -> socket.send(new byte[1500], new InetSocketAddress("10.0.0.3", 53)))
+            assertThatThrownBy(() -> socket.send(new byte[65_508], new InetSocketAddress("10.0.0.3", 53)))
                     .hasMessageStartingWith("Message too long");
             assertThatThrownBy(() -> server.datagramSocket(53)).isInstanceOf(BindException.class);
             assertThatThrownBy(() -> socket.receive(Duration.ZERO)).isInstanceOf(SocketTimeoutException.class);
@@ -105,7 +105,6 @@ class EndpointSocketsTest {
 
     @Test
     void failuresAreThoseOfTheJdk() throws Exception {
-        server.serverSocketFactory(); // from here on its TCP answers
         assertThatThrownBy(() -> client.socketFactory().createSocket("web", 81))
                 .isInstanceOf(ConnectException.class)
                 .hasMessage("Connection refused");

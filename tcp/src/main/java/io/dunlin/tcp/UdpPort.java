@@ -50,7 +50,8 @@ public final class UdpPort {
     /** Hears one sender alone from now on, and whether that one has no such port. */
     public void connect(IpAddress remote, int remotePort) {
         peer = new Ends(remote, port, remote, remotePort);
-        waiting.removeIf(each -> !isHeard(each.address(), each.port()));
+        waiting.clear(); // The JDK also discards what arrived before.
+        bytes = 0;
     }
 
     private boolean isHeard(IpAddress sender, int senderPort) {
@@ -93,7 +94,7 @@ public final class UdpPort {
         return was;
     }
 
-    /** Sends a datagram. Returns false if the host has no address of that IP version. */
+    /** Sends a datagram. Returns false if the host has no address of that IP version, or the datagram is longer than {@link UdpStack#maxDatagram}. */
     public boolean send(IpAddress to, int toPort, byte[] data) {
         return stack.send(address, port, to, toPort, data);
     }

@@ -1,11 +1,9 @@
 package io.dunlin.tcp;
 
-import io.dunlin.vxlan.wire.Fragmenter;
 import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
-import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
@@ -25,14 +23,13 @@ public final class UdpStack extends Flows {
 
     private static final int MOST_REFUSALS = 100; // a second
 
-    /** What an IP packet has room for. */
+    /** The largest value of the length fields of IP and UDP. */
     private static final int MOST_BYTES = 65_535;
 
-    private final int mtu;
     private final RandomGenerator random;
     private final PacketSink sink;
     private final Memory packet;
-    private final Fragmenter fragmenter;
+    private final UdpPaths paths;
     private final Map<Integer, UdpPort> ports = new HashMap<>();
     private final RateLimit refusals = new RateLimit(MOST_REFUSALS);
 
@@ -40,17 +37,16 @@ public final class UdpStack extends Flows {
      * Makes the UDP of a host.
      *
      * @param addresses its own
-     * @param mtu the largest packet that it sends, in bytes. A flow's longer datagrams are cut into fragments, a port's are not
+     * @param mtu the largest packet that it sends, in bytes. Longer datagrams are fragmented
      * @param random nobody else can guess its numbers
      * @param sink takes packets
      */
     public UdpStack(List<IpAddress> addresses, int mtu, RandomGenerator random, PacketSink sink) {
         super(addresses, random);
-        this.mtu = mtu;
         this.random = random;
         this.sink = sink;
         this.packet = Memory.of(new byte[Math.max(mtu, MOST_OF_ERROR)]);
-        this.fragmenter = new Fragmenter(mtu, random.nextInt());
+        this.paths = new UdpPaths(mtu, random);
     }
 
     /**
@@ -80,16 +76,18 @@ public final class UdpStack extends Flows {
 
     /** The longest datagram to an address that goes as one packet, in bytes. */
     public int longest(IpAddress to) {
-        return mtu - IpHeader.length(to) - UdpHeader.LENGTH;
+        return paths.to(to).mtu() - IpHeader.length(to) - UdpHeader.LENGTH;
+    }
+
+    /** Returns the longest datagram that can be sent to an address in fragments: 65,507 bytes over IPv4, and 65,527 over IPv6. */
+    public static int maxDatagram(IpAddress to) {
+        return MOST_BYTES - UdpHeader.LENGTH - (to.isIpv4() ? IpHeader.length(to) : 0);
     }
 
     boolean send(@Nullable IpAddress from, int port, IpAddress to, int toPort, byte[] data) {
-        for (IpAddress own : addresses) {
+        for (IpAddress own : Loopback.is(to) ? List.of(to) : addresses) {
             if (own.isIpv4() == to.isIpv4() && (from == null || from.equals(own))) {
-                int at = begin(own, port, to, toPort, data.length);
-                packet.put(at, data);
-                finish(at, data.length);
-                return true;
+                return send(new Ends(own, port, to, toPort), ByteBuffer.wrap(data));
             }
         }
         return false;
@@ -103,51 +101,45 @@ public final class UdpStack extends Flows {
     @Override
     boolean send(Ends ends, ByteBuffer data) {
         int length = data.remaining();
-        if (length > longest(ends.remote())) {
-            return length <= MOST_BYTES - IpHeader.length(ends.remote()) - UdpHeader.LENGTH && cut(ends, data);
+        if (length <= longest(ends.remote())) {
+            sink.send(packet, write(packet, ends, data));
+            return true;
         }
-        int at = begin(ends.local(), ends.localPort(), ends.remote(), ends.remotePort(), length);
-        packet.put(at, data, length);
-        finish(at, length);
+        if (length > maxDatagram(ends.remote())) {
+            return false;
+        }
+        int header = IpHeader.length(ends.remote());
+        var whole = new byte[header + UdpHeader.LENGTH + length];
+        ByteBuffer payload = ByteBuffer.wrap(whole, header, write(Memory.of(whole), ends, data) - header);
+        paths.to(ends.remote()).fragmenter().cut(ends.local(), ends.remote(), IpProtocol.UDP, payload, fragment -> {
+            packet.put(0, fragment, fragment.remaining());
+            sink.send(packet, fragment.remaining());
+        });
         return true;
     }
 
-    private boolean cut(Ends ends, ByteBuffer data) {
-        var bytes = new byte[data.remaining()];
-        data.duplicate().get(bytes);
-        fragmenter.cut(
-                IpPacket.udp(ends.local(), ends.localPort(), ends.remote(), ends.remotePort(), bytes), fragment -> {
-                    packet.put(0, fragment, fragment.remaining());
-                    sink.send(packet, fragment.remaining());
-                });
-        return true;
-    }
-
-    /** Writes the headers of a datagram. Returns where its data goes. */
-    private int begin(IpAddress from, int port, IpAddress to, int toPort, int length) {
-        int at = IpHeader.write(packet, 0, UdpHeader.LENGTH + length, HOP_LIMIT, IpProtocol.UDP, from, to);
-        UdpHeader.writeUnsummed(packet, at, port, toPort, UdpHeader.LENGTH + length);
-        return at + UdpHeader.LENGTH;
-    }
-
-    private void finish(int data, int length) {
-        int at = data - UdpHeader.LENGTH;
-        packet.u16(
+    /** Writes a datagram as one IP packet, and returns the packet's length. */
+    private static int write(Memory into, Ends ends, ByteBuffer data) {
+        int length = UdpHeader.LENGTH + data.remaining();
+        int at = IpHeader.write(into, 0, length, HOP_LIMIT, IpProtocol.UDP, ends.local(), ends.remote());
+        UdpHeader.writeUnsummed(into, at, ends.localPort(), ends.remotePort(), length);
+        into.put(at + UdpHeader.LENGTH, data, data.remaining());
+        into.u16(
                 at + UdpHeader.CHECKSUM,
-                InternetChecksum.partial(
-                        InternetChecksum.pseudoHeader(packet, 0, IpProtocol.UDP, UdpHeader.LENGTH + length)));
-        InternetChecksum.complete(packet, at, at + UdpHeader.CHECKSUM, data + length);
-        sink.send(packet, data + length);
+                InternetChecksum.partial(InternetChecksum.pseudoHeader(into, 0, IpProtocol.UDP, length)));
+        InternetChecksum.complete(into, at, at + UdpHeader.CHECKSUM, at + length);
+        return at + length;
     }
 
     /** Takes a packet. One that is damaged, or for somebody else, is passed over. */
     public void take(Memory arrived, int bytes, long nowNanos) {
+        paths.expire(nowNanos);
         int at = Transport.at(arrived, bytes);
         int protocol = at == 0 ? 0 : Transport.protocol(arrived, 0);
         if (protocol == IpProtocol.UDP) {
             takeDatagram(arrived, at, bytes, nowNanos);
         } else if (protocol == IpProtocol.ICMP || protocol == IpProtocol.ICMPV6) {
-            takeError(IcmpNews.read(arrived, at, bytes));
+            takeError(IcmpNews.read(arrived, at, bytes), nowNanos);
         }
     }
 
@@ -162,7 +154,7 @@ public final class UdpStack extends Flows {
             return;
         }
         IpAddress own = IpHeader.destination(arrived, 0);
-        if (!addresses.contains(own)) {
+        if (!isOwn(own, IpHeader.source(arrived, 0))) {
             return;
         }
         UdpPort port = ports.get(destinationPort);
@@ -174,6 +166,10 @@ public final class UdpStack extends Flows {
                 IpHeader.source(arrived, 0),
                 sourcePort,
                 ByteBuffer.wrap(arrived.toArray(at + UdpHeader.LENGTH, length))));
+    }
+
+    private boolean isOwn(IpAddress local, IpAddress remote) {
+        return addresses.contains(local) || Loopback.isBetween(local, remote);
     }
 
     private static boolean isRight(Memory arrived, int at, int bytes) {
@@ -213,8 +209,13 @@ public final class UdpStack extends Flows {
         sink.send(packet, at + length);
     }
 
-    private void takeError(@Nullable IcmpNews news) {
-        if (news != null && news.protocol() == IpProtocol.UDP && news.reason() == TcpFailure.REFUSED) {
+    private void takeError(@Nullable IcmpNews news, long nowNanos) {
+        if (news == null) {
+            return;
+        }
+        if (news.reason() == null) {
+            paths.learn(news.ends().remote(), news.mtu(), nowNanos);
+        } else if (news.protocol() == IpProtocol.UDP && news.reason() == TcpFailure.REFUSED) {
             Ends ends = news.ends();
             UdpFlow flow = flow(ends);
             if (flow != null) {
@@ -222,7 +223,7 @@ public final class UdpStack extends Flows {
                 return;
             }
             UdpPort port = ports.get(ends.localPort());
-            if (port != null && addresses.contains(ends.local())) {
+            if (port != null && isOwn(ends.local(), ends.remote())) {
                 port.refused(ends.remote(), ends.remotePort());
             }
         }

@@ -1,8 +1,10 @@
 package io.dunlin.tcp.sockets;
 
 import io.dunlin.tcp.UdpPort;
+import io.dunlin.tcp.UdpStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
@@ -15,7 +17,7 @@ import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A UDP port on the overlay. Datagrams are not cut: one that is longer than the network's MTU allows is refused. Names are looked up on the overlay. Any thread.
+ * A UDP port on the overlay. Datagrams above the MTU are fragmented. Names are resolved on the overlay. Timeouts and interrupts work as for {@link java.net.DatagramSocket}. Thread-safe.
  *
  * <pre>{@code
  * try (var socket = endpoint.datagramSocket(0)) {
@@ -26,11 +28,13 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class OverlayDatagramSocket implements AutoCloseable {
+    private static final int MAX_PORT = 65_535;
+
     private final SocketHost host;
     private final Condition changed;
     private final UdpPort port;
-    private @Nullable InetSocketAddress peer; // this and the next under the host's lock
-    private boolean isClosed;
+    private volatile @Nullable InetSocketAddress peer; // written under the host's lock
+    private boolean isClosed; // guarded by the host's lock
 
     /** A datagram that has arrived, and who sent it. */
     public record Datagram(InetSocketAddress sender, ByteBuffer data) {
@@ -52,6 +56,9 @@ public final class OverlayDatagramSocket implements AutoCloseable {
     }
 
     OverlayDatagramSocket(SocketHost host, int port) throws BindException {
+        if (port < 0 || port > MAX_PORT) {
+            throw new IllegalArgumentException("UDP port " + port + " is out of range: expected 0 to " + MAX_PORT);
+        }
         this.host = host;
         this.changed = host.newCondition();
         host.lock();
@@ -70,22 +77,19 @@ public final class OverlayDatagramSocket implements AutoCloseable {
         return port.port();
     }
 
-    /** Sends to one address from now on, and hears nobody else. Whether it has such a port shows when a datagram is received. */
+    /** Sets the default receiver, and accepts datagrams only from it. Discards those that have not been received yet. */
     public void connect(InetSocketAddress remote) throws IOException {
-        InetSocketAddress resolved = resolved(remote);
+        InetSocketAddress resolved = host.resolve(remote);
         host.lock();
         try {
+            if (resolved.getPort() == 0 && !isClosed) { // The JDK ignores this call on a closed socket.
+                throw new SocketException("Can't connect to port 0");
+            }
             peer = resolved;
-            port.connect(IpAddress.of(resolved.getAddress()), resolved.getPort());
+            port.connect(TcpSockets.destination(resolved.getAddress()), resolved.getPort());
         } finally {
             host.unlock();
         }
-    }
-
-    private InetSocketAddress resolved(InetSocketAddress remote) throws IOException {
-        return remote.isUnresolved()
-                ? new InetSocketAddress(host.resolve(remote.getHostString()), remote.getPort())
-                : remote;
     }
 
     /** Sends to the address that this is {@linkplain #connect connected} to. */
@@ -97,41 +101,65 @@ public final class OverlayDatagramSocket implements AutoCloseable {
         send(data, remote);
     }
 
+    /**
+     * Sends a datagram of up to 65,507 bytes over IPv4, or 65,527 over IPv6. Blocks while the endpoint's send queue is full.
+     *
+     * @throws PortUnreachableException if an earlier datagram to the connected peer was refused. This one is not sent then
+     */
     public void send(byte[] data, InetSocketAddress receiver) throws IOException {
-        InetSocketAddress remote = resolved(receiver);
-        IpAddress to = IpAddress.of(remote.getAddress());
+        InetSocketAddress remote = host.resolve(receiver);
+        IpAddress to = TcpSockets.destination(remote.getAddress());
         host.lock();
         try {
             requireOpen();
-            int longest = host.udp().longest(to);
-            if (data.length > longest) {
-                throw new SocketException(
-                        "Message too long: " + data.length + " bytes, and the network's MTU allows " + longest);
+            if (remote.getPort() == 0) {
+                throw new SocketException("Can't send to port 0");
             }
+            if (data.length > UdpStack.maxDatagram(to)) {
+                throw new SocketException(
+                        "Message too long: " + data.length + " bytes, and UDP allows " + UdpStack.maxDatagram(to));
+            }
+            host.awaitQueueSpace();
+            requireOpen();
+            requireNoRefusal();
             if (!port.send(to, remote.getPort(), data)) {
                 throw new NoRouteToHostException("No address of this endpoint for " + remote);
             }
+        } catch (InterruptedIOException e) {
+            throw closedByInterrupt(e);
         } finally {
             host.unlock();
         }
     }
 
     private void requireOpen() throws SocketException {
-        if (isClosed || host.isClosed()) {
+        if (isClosed) {
             throw new SocketException("Socket closed");
+        }
+        host.requireOpen();
+    }
+
+    private void requireNoRefusal() throws PortUnreachableException {
+        if (port.takeRefusal()) {
+            throw new PortUnreachableException("Nobody listens on UDP port of " + peer);
         }
     }
 
+    private SocketException closedByInterrupt(InterruptedIOException cause) {
+        close();
+        return new SocketException("Closed by interrupt", cause);
+    }
+
     /**
-     * Waits for a datagram.
+     * Waits for a datagram. Interrupting a virtual thread closes the socket; a platform thread keeps waiting.
      *
      * @throws SocketTimeoutException none has come in time
      * @throws PortUnreachableException nobody listens where this is connected to
      */
     public Datagram receive(Duration patience) throws IOException {
+        Deadline deadline = host.deadline(patience);
         host.lock();
         try {
-            long left = patience.toNanos();
             while (true) {
                 requireOpen();
                 UdpPort.Datagram next = port.poll();
@@ -139,19 +167,22 @@ public final class OverlayDatagramSocket implements AutoCloseable {
                     return new Datagram(
                             new InetSocketAddress(next.address().toInetAddress(), next.port()), next.data());
                 }
-                if (port.takeRefusal()) {
-                    throw new PortUnreachableException("Nobody listens on UDP port of " + peer);
-                }
-                if (left <= 0) {
+                requireNoRefusal();
+                if (deadline.isExpired()) {
                     throw new SocketTimeoutException("Receive timed out");
                 }
-                left = changed.awaitNanos(left);
+                awaitChange(deadline);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new SocketException("Interrupted");
         } finally {
             host.unlock();
+        }
+    }
+
+    private void awaitChange(Deadline deadline) throws SocketException {
+        try {
+            deadline.await(host, changed);
+        } catch (InterruptedIOException e) {
+            throw closedByInterrupt(e);
         }
     }
 

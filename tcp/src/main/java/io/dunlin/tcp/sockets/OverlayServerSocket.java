@@ -3,19 +3,23 @@ package io.dunlin.tcp.sockets;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 
 /** A socket that listens on the overlay. */
 final class OverlayServerSocket extends ServerSocket {
     private final SocketHost host;
 
     OverlayServerSocket(SocketHost host) {
-        super(new SocketOverTcp(host));
+        super(new SocketOverTcp(host, true));
         this.host = host;
     }
 
     @Override
     public Socket accept() throws IOException {
-        var accepted = new OverlaySocket(host, new SocketOverTcp(host));
+        if (isClosed()) {
+            throw new SocketException("Socket is closed");
+        }
+        var accepted = new OverlaySocket(host);
         implAccept(accepted);
         return accepted;
     }

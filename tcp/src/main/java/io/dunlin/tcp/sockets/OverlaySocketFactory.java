@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Makes sockets that dial on the overlay. Names are looked up there as well. */
 final class OverlaySocketFactory extends SocketFactory {
@@ -16,13 +17,13 @@ final class OverlaySocketFactory extends SocketFactory {
 
     @Override
     public Socket createSocket() throws IOException {
-        return new OverlaySocket(host, new SocketOverTcp(host));
+        return new OverlaySocket(host);
     }
 
-    private Socket connect(InetSocketAddress local, InetSocketAddress remote) throws IOException {
+    private Socket connect(@Nullable InetSocketAddress local, InetSocketAddress remote) throws IOException {
         Socket socket = createSocket();
         try {
-            if (local.getPort() != 0) {
+            if (local != null) {
                 socket.bind(local);
             }
             socket.connect(remote);
@@ -35,7 +36,7 @@ final class OverlaySocketFactory extends SocketFactory {
 
     @Override
     public Socket createSocket(String remote, int port) throws IOException {
-        return connect(new InetSocketAddress(0), InetSocketAddress.createUnresolved(remote, port));
+        return connect(null, InetSocketAddress.createUnresolved(remote, port));
     }
 
     @Override
@@ -45,7 +46,7 @@ final class OverlaySocketFactory extends SocketFactory {
 
     @Override
     public Socket createSocket(InetAddress remote, int port) throws IOException {
-        return connect(new InetSocketAddress(0), new InetSocketAddress(remote, port));
+        return connect(null, new InetSocketAddress(remote, port));
     }
 
     @Override

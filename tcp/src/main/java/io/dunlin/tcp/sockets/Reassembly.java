@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts packets together that arrive in fragments (RFC 791 section 3.2, RFC 8200 section 4.5), in whichever order. Fragments that overlap cost their packet (RFC 5722). One thread at a time.
+ * Puts packets together that arrive in fragments (RFC 791 section 3.2, RFC 8200 section 4.5), in whichever order. Fragments that overlap cost their packet (RFC 5722). Thread-safe: all hosts of a node share one instance, so that the memory limit holds for the node.
  *
  * <p>Bounded as Linux is: by bytes, where the packet that began first makes room, and by time.
  */
@@ -39,7 +39,7 @@ final class Reassembly {
     private int waiting;
 
     /** What the fragments of one packet have in common. */
-    private record Id(IpAddress from, IpAddress to, int protocol, int identification) {}
+    private record Id(Object scope, IpAddress from, IpAddress to, int protocol, int identification) {}
 
     /** What has come of a packet, by offset. */
     private static final class Parts {
@@ -86,10 +86,10 @@ final class Reassembly {
     /**
      * Takes a fragment, which is copied.
      *
+     * @param scope identifies the receiving host, because different networks can use the same addresses
      * @return the packet, if this was what it lacked; null: it is not whole yet, or the fragment is illegal
      */
-    @Nullable
-    Memory add(Memory packet, int bytes, long nowNanos) {
+    synchronized @Nullable Memory add(Object scope, Memory packet, int bytes, long nowNanos) {
         forgetOld(nowNanos);
         boolean isIpv4 = IpHeader.version(packet, 0) == 4;
         int header = isIpv4 ? Ipv4Header.headerLength(packet, 0) : Ipv6Header.LENGTH + Ipv6Extension.LENGTH;
@@ -106,11 +106,12 @@ final class Reassembly {
                 ? (fragment & Ipv4Header.MORE_FRAGMENTS) == 0
                 : !Ipv6Extension.moreFragments(packet, Ipv6Header.LENGTH);
         int size = bytes - header;
-        int most = MOST_BYTES - (isIpv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH);
+        int most = MOST_BYTES - (isIpv4 ? Ipv4Header.LENGTH : 0); // The length field of IPv6 excludes the header.
         if (offset + size > most || !isLast && size % UNIT != 0) {
             return null;
         }
         var id = new Id(
+                scope,
                 IpHeader.source(packet, 0),
                 IpHeader.destination(packet, 0),
                 isIpv4 ? Ipv4Header.protocol(packet, 0) : Ipv6Extension.nextHeader(packet, Ipv6Header.LENGTH),
@@ -168,7 +169,7 @@ final class Reassembly {
     }
 
     /** Bytes that fragments take up. */
-    int waiting() {
+    synchronized int waiting() {
         return waiting;
     }
 }

@@ -26,6 +26,12 @@ final class SocketDevice implements PacketDevice, Outlet {
 
     private static final int MOST_BYTES = 65_535;
 
+    /** Senders of datagrams wait above this many queued bytes. It is a quarter of the queue, which leaves space for the fragments of the last datagram and for TCP. */
+    private static final int CONGESTED_BYTES = 128 << 10;
+
+    /** What the queue needs for a packet beside its bytes, at most. */
+    private static final int QUEUE_OVERHEAD = 16;
+
     private final MemoryDevice queue;
     private final SocketHost host;
     private final int mostSegments;
@@ -37,6 +43,11 @@ final class SocketDevice implements PacketDevice, Outlet {
 
     /** Where data goes now; null: nowhere. */
     private @Nullable PacketBatch batch;
+
+    private final LoopbackQueue loopback = new LoopbackQueue();
+
+    /** Bytes queued since the worker last emptied the queue. Guarded by the host's lock. */
+    private long queuedBytes;
 
     private volatile Signal worker = () -> {};
 
@@ -59,7 +70,15 @@ final class SocketDevice implements PacketDevice, Outlet {
 
     @Override
     public int segments() {
-        return open() == null ? 0 : mostSegments;
+        return open() == null || !loopback.hasSpaceForData() ? 0 : mostSegments;
+    }
+
+    LoopbackQueue loopback() {
+        return loopback;
+    }
+
+    boolean isCongested() {
+        return queuedBytes > CONGESTED_BYTES;
     }
 
     /** Where the next packet goes; null: by way of the queue. */
@@ -82,7 +101,12 @@ final class SocketDevice implements PacketDevice, Outlet {
     @Override
     public void send(int bytes, int transport, int segment) {
         PacketBatch into = open();
-        if (into != null) {
+        Memory memory = memory();
+        int ip = start();
+        if (LoopbackQueue.isLoopback(memory, ip)) {
+            InternetChecksum.complete(memory, transport, transport + TcpHeader.CHECKSUM, ip + bytes);
+            loopback.add(memory, ip, bytes);
+        } else if (into != null) {
             int index = into.append(bytes);
             into.setChecksumPartial(index, transport, transport + TcpHeader.CHECKSUM);
             if (segment > 0) {
@@ -96,7 +120,8 @@ final class SocketDevice implements PacketDevice, Outlet {
 
     /** Sends a packet by way of the queue. One that finds no room is lost, as on any network. */
     void sendSingle(ByteBuffer packet) {
-        if (!host.isClosed()) {
+        if (!host.isDetached()) {
+            queuedBytes += packet.remaining() + QUEUE_OVERHEAD;
             var _ = queue.write(packet);
         }
     }
@@ -108,6 +133,7 @@ final class SocketDevice implements PacketDevice, Outlet {
         host.lock();
         try {
             isReady = false;
+            queuedBytes = 0; // The MemoryDevice asks only after it has emptied its queue.
             batch = into;
             int before = into.slotsUsed();
             host.resume();

@@ -1,5 +1,6 @@
 package io.dunlin.tcp.sockets;
 
+import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.SctpRelay;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.UdpStack;
@@ -7,10 +8,14 @@ import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
+import java.io.InterruptedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -33,6 +38,9 @@ public final class SocketHost implements AutoCloseable {
     /** So late may the thread be. While packets pass, who takes the lock does what is due: each wake-up of the thread would cost more than a packet. */
     private static final long LEAST_NAP = TimeUnit.MILLISECONDS.toNanos(4);
 
+    /** The first poll may have passed the queue already, the second one empties it, and the third one proves that the batch of the second has been sent. */
+    private static final int POLLS_TO_FLUSH = 3;
+
     private final SocketDevice device;
     private final Names names;
     private final LongSupplier nanoClock;
@@ -41,19 +49,36 @@ public final class SocketHost implements AutoCloseable {
     private final TcpStack tcp;
     private final UdpStack udp;
     private final SctpRelay sctp;
-    private final Reassembly fragments = new Reassembly();
+    private final TcpSockets tcpSockets;
+    private final Reassembly fragments;
     private final Thread thread;
 
-    /** The memory that UDP writes each of its packets into, known from the first one on; under the lock. */
+    /** Tells this host's fragments from those of other hosts of the node. */
+    private final Object fragmentScope = new Object();
+
+    /** Signaled whenever the lock is released while {@link #observers} is positive. */
+    private final Condition activity = lock.newCondition();
+
+    // Guarded by the lock.
+
+    /** The memory that UDP writes each of its packets into, known from the first one on. */
     private ByteBuffer udpPacket = ByteBuffer.allocate(0);
 
-    /** Until when the thread sleeps, unless a packet comes; under the lock. */
+    /** Until when the thread sleeps, unless a packet comes. */
     private long asleepUntil;
 
     /** When the lock was taken. */
     private long began;
 
+    /** The number of times that the worker has fetched packets. */
+    private long polls;
+
+    private int observers;
+
+    /** Whether sockets fail. Packets still pass until the host is detached, so that resets can leave. */
     private volatile boolean isClosed;
+
+    private volatile boolean isDetached;
 
     /**
      * Begins to take the device's packets: nobody else is to read them.
@@ -70,14 +95,37 @@ public final class SocketHost implements AutoCloseable {
             Names names,
             LongSupplier nanoClock,
             RandomGenerator random) {
+        this(name, device, addresses, names, nanoClock, random, BufferBudget.ofHeap());
+    }
+
+    /** Starts a host as the other constructor does, whose connections and flows are charged to a shared budget. */
+    public SocketHost(
+            String name,
+            MemoryDevice device,
+            List<IpAddress> addresses,
+            Names names,
+            LongSupplier nanoClock,
+            RandomGenerator random,
+            BufferBudget budget) {
+        this(name, device, addresses, names, new Routes() {}, new SocketHosts(nanoClock, random, budget));
+    }
+
+    SocketHost(
+            String name, MemoryDevice device, List<IpAddress> addresses, Names names, Routes routes, SocketHosts node) {
+        RandomGenerator random = node.random();
         this.device = new SocketDevice(device, this);
         this.names = names;
-        this.nanoClock = nanoClock;
+        this.nanoClock = node.nanoClock();
         this.origin = nanoClock.getAsLong();
-        this.tcp = new TcpStack(addresses, device.mtu(), random, this.device);
+        this.fragments = node.fragments();
+        this.tcp = new TcpStack(addresses, device.mtu(), random, this.device, node.budget());
         this.udp = new UdpStack(addresses, device.mtu(), random, this::send);
         this.sctp = new SctpRelay(addresses, device.mtu(), random, this.device::sendSingle);
-        this.thread = Thread.ofVirtual().name("dunlin-sockets-" + name).start(this::run);
+        udp.chargeTo(node.budget());
+        sctp.chargeTo(node.budget());
+        this.tcpSockets = new TcpSockets(this, addresses, routes, random);
+        this.thread = Thread.ofVirtual().name("dunlin-sockets-" + name).unstarted(this::run);
+        thread.start();
         device.handOver(this.device);
     }
 
@@ -86,6 +134,10 @@ public final class SocketHost implements AutoCloseable {
     }
 
     private void send(Memory packet, int bytes) {
+        if (LoopbackQueue.isLoopback(packet, 0)) {
+            device.loopback().add(packet, 0, bytes);
+            return;
+        }
         if (udpPacket.capacity() == 0) {
             udpPacket = packet.segment().asByteBuffer();
         }
@@ -94,7 +146,7 @@ public final class SocketHost implements AutoCloseable {
 
     /** Connections have something to do now and then, though no packet comes. */
     private void run() {
-        while (!isClosed) {
+        while (!isDetached) {
             LockSupport.parkNanos(nap());
             lock();
             asleepUntil = 0;
@@ -117,7 +169,9 @@ public final class SocketHost implements AutoCloseable {
 
     /** There is room for data. */
     void resume() {
+        polls++;
         tcp.resume(now());
+        tcpSockets.afterPoll();
     }
 
     /** Takes a packet that carries TCP, whole or joined; false: it is another one. */
@@ -132,7 +186,7 @@ public final class SocketHost implements AutoCloseable {
             take(packet, bytes, now);
             return;
         }
-        Memory whole = fragments.add(packet, bytes, now);
+        Memory whole = fragments.add(fragmentScope, packet, bytes, now);
         if (whole != null) {
             take(whole, whole.size(), now);
         }
@@ -152,6 +206,10 @@ public final class SocketHost implements AutoCloseable {
 
     void lock() {
         lock.lock();
+        advanceTime();
+    }
+
+    private void advanceTime() {
         began = now();
         if (tcp.due() <= began) {
             tcp.tick(began);
@@ -161,18 +219,119 @@ public final class SocketHost implements AutoCloseable {
     }
 
     void unlock() {
+        boolean isTimerEarlier;
+        boolean hasOutput;
+        try {
+            if (lock.getHoldCount() == 1) {
+                device.loopback().deliverTo(this);
+            }
+            if (observers > 0) {
+                activity.signalAll();
+            }
+            isTimerEarlier = advanceAlarm();
+            hasOutput = hasOutput();
+        } finally {
+            lock.unlock();
+        }
+        wake(isTimerEarlier, hasOutput);
+    }
+
+    /** Returns whether the timer thread has to wake up earlier than it planned to. */
+    private boolean advanceAlarm() {
         long due = Math.max(tcp.due(), began + LEAST_NAP);
         boolean isEarlier = due < asleepUntil;
         if (isEarlier) {
             asleepUntil = due;
         }
-        boolean hasData = tcp.isWaiting();
-        lock.unlock();
-        if (isEarlier) {
+        return isEarlier;
+    }
+
+    private boolean hasOutput() {
+        return tcp.isWaiting() || tcpSockets.hasPendingResets();
+    }
+
+    private void wake(boolean timerThread, boolean worker) {
+        if (timerThread) {
             LockSupport.unpark(thread);
         }
-        if (hasData) {
+        if (worker) {
             device.call();
+        }
+    }
+
+    /**
+     * Waits for a condition of the lock, and may return early. Waiting releases the lock, so it first starts what {@link #unlock} would: otherwise the caller could wait for the answer
+     * to a packet that nobody sends.
+     *
+     * @param nanos the longest wait, or {@link Deadline#UNLIMITED}
+     * @return the rest of that time
+     */
+    @SuppressWarnings("WaitNotInLoop") // The callers loop.
+    long await(Condition condition, long nanos) throws InterruptedException {
+        if (!device.loopback().isEmpty()) {
+            device.loopback().deliverTo(this);
+            activity.signalAll();
+            return nanos; // That may have been what the caller is waiting for.
+        }
+        wake(advanceAlarm(), hasOutput());
+        try {
+            if (nanos != Deadline.UNLIMITED) {
+                return condition.awaitNanos(nanos);
+            }
+            condition.await();
+            return nanos;
+        } finally {
+            advanceTime();
+        }
+    }
+
+    Deadline deadline(Duration timeout) {
+        return new Deadline(nanoClock, timeout);
+    }
+
+    Deadline noDeadline() {
+        return new Deadline(nanoClock, Deadline.UNLIMITED);
+    }
+
+    /** Waits until something may have changed. The caller holds the lock. */
+    void awaitActivity(Deadline deadline) {
+        observers++;
+        try {
+            deadline.awaitUninterruptibly(this, activity);
+        } finally {
+            observers--;
+        }
+    }
+
+    long polls() {
+        return polls;
+    }
+
+    /** Waits while the device's queue is too full for another datagram, as a kernel does for a full send buffer. The caller holds the lock. */
+    void awaitQueueSpace() throws InterruptedIOException {
+        while (device.isCongested() && !isClosed) {
+            device.call();
+            observers++;
+            try {
+                noDeadline().await(this, activity);
+            } finally {
+                observers--;
+            }
+        }
+    }
+
+    /** Waits until the worker has sent all packets that are queued now. The caller holds the lock. */
+    void flush(Deadline deadline) {
+        long target = polls + POLLS_TO_FLUSH;
+        while (polls < target && !isDetached && !deadline.isExpired()) {
+            device.call();
+            awaitActivity(deadline);
+        }
+    }
+
+    void requireOpen() throws SocketException {
+        if (isClosed) {
+            throw new SocketException("Socket closed");
         }
     }
 
@@ -209,6 +368,11 @@ public final class SocketHost implements AutoCloseable {
         }
     }
 
+    /** Returns the budget that the host's connections and flows are charged to. */
+    public BufferBudget budget() {
+        return tcp.budget();
+    }
+
     TcpStack tcp() {
         return tcp;
     }
@@ -224,6 +388,18 @@ public final class SocketHost implements AutoCloseable {
             throw new UnknownHostException(host + ": no network of this endpoint knows that name");
         }
         return InetAddress.getByAddress(host, found.getFirst().toInetAddress().getAddress());
+    }
+
+    /** Resolves the address on the overlay unless it is resolved already. */
+    InetSocketAddress resolve(InetSocketAddress address) throws UnknownHostException {
+        return address.isUnresolved()
+                ? new InetSocketAddress(resolve(address.getHostString()), address.getPort())
+                : address;
+    }
+
+    /** Returns the socket layer of the host's TCP, for other APIs than {@code java.net}. */
+    public TcpSockets tcpSockets() {
+        return tcpSockets;
     }
 
     /** Makes sockets that dial on the overlay. */
@@ -246,15 +422,27 @@ public final class SocketHost implements AutoCloseable {
         return new OverlayDatagramSocket(this, port);
     }
 
-    /** Takes no more packets. What waits for a socket hears that it is closed. */
+    /** Makes all further calls of sockets fail. */
+    void refuseCalls() {
+        isClosed = true;
+    }
+
+    /** Resets all connections, and closes all ports. The caller holds the lock. */
+    void closeAll() {
+        tcp.closeAll();
+        udp.closeAll();
+        sctp.closeAll();
+    }
+
+    /** Closes all sockets at once, without waiting for data or resets to leave. {@link SocketHosts#shutDown} does wait, and closing an endpoint calls that first. */
     @Override
     public void close() {
-        isClosed = true;
+        refuseCalls();
         lock.lock();
         try {
-            tcp.closeAll();
-            udp.closeAll();
-            sctp.closeAll();
+            closeAll();
+            isDetached = true;
+            activity.signalAll();
         } finally {
             lock.unlock();
         }
@@ -264,5 +452,10 @@ public final class SocketHost implements AutoCloseable {
     /** Whether its sockets have come to their end. */
     public boolean isClosed() {
         return isClosed;
+    }
+
+    /** Returns whether the device may be closed, so that nothing can be sent any more. */
+    boolean isDetached() {
+        return isDetached;
     }
 }

@@ -3,105 +3,89 @@ package io.dunlin.tcp.sockets;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.TcpListener;
-import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.tcp.TcpState;
+import io.dunlin.tcp.sockets.PortBindings.Binding;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketImpl;
+import java.net.SocketOption;
 import java.net.SocketOptions;
 import java.net.SocketTimeoutException;
+import java.net.StandardSocketOptions;
+import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
-/** A socket of java.net on a {@link SocketHost}. It waits where the JDK's own do, and its failures are the same exceptions. */
+/** A {@code java.net} socket on a {@link SocketHost}. It blocks where the JDK's own sockets do, and throws the same exceptions. Thread-safe. */
 final class SocketOverTcp extends SocketImpl {
     private final SocketHost host;
     private final Condition changed;
 
-    /** Under the host's lock, as all below. */
-    private final SocketSettings settings = new SocketSettings();
-
+    // Guarded by the host's lock.
+    private final SocketSettings settings;
+    private @Nullable Binding binding;
+    private @Nullable InetSocketAddress local;
     private @Nullable TcpConnection connection;
     private @Nullable TcpListener listener;
-
-    /** Null: at all addresses. */
-    private @Nullable IpAddress bound;
-
     private boolean isClosed;
-    private boolean isInputOver;
+    private boolean isInputShutdown;
+    private boolean isOutputShutdown;
+    private boolean hasReadEof;
 
-    SocketOverTcp(SocketHost host) {
+    /** Whether a write is in progress. Other writes wait for it, so that their bytes do not interleave. */
+    private boolean isWriting;
+
+    SocketOverTcp(SocketHost host, boolean isServer) {
         this.host = host;
         this.changed = host.newCondition();
+        this.settings = new SocketSettings(isServer);
     }
 
     private void signal() {
         changed.signalAll();
     }
 
-    /** How long to wait for something. */
-    private final class Patience {
-        private final boolean isLimited;
-        private final String message;
-        private long left;
+    /** Starts a timeout, where 0 means none. */
+    private Deadline deadline(int millis) {
+        return millis == 0 ? host.noDeadline() : host.deadline(Duration.ofMillis(millis));
+    }
 
-        /** @param millis 0: without end */
-        Patience(int millis, String message) {
-            this.isLimited = millis > 0;
-            this.left = TimeUnit.MILLISECONDS.toNanos(millis);
-            this.message = message;
+    /** Waits for a change of the socket. May return early. */
+    private void await(Deadline deadline, String timeoutMessage) throws IOException {
+        if (deadline.isExpired()) {
+            throw new SocketTimeoutException(timeoutMessage);
         }
-
-        /** Waits until something has changed, or for no reason: whoever calls this looks again. */
-        @SuppressWarnings("WaitNotInLoop")
-        void await() throws IOException {
-            if (isLimited && left <= 0) {
-                throw new SocketTimeoutException(message);
-            }
-            try {
-                if (isLimited) {
-                    left = changed.awaitNanos(left);
-                } else {
-                    changed.await();
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                if (Thread.currentThread().isVirtual()) { // as the JDK's own sockets
-                    closeNow();
-                    throw new SocketException("Closed by interrupt");
-                }
-                changed.awaitUninterruptibly();
-            }
-            requireOpen();
-        }
+        deadline.await(host, changed);
+        requireOpen();
     }
 
     private void requireOpen() throws SocketException {
-        if (isClosed || host.isClosed()) {
+        if (isClosed) {
             throw new SocketException("Socket closed");
         }
+        host.requireOpen();
     }
 
-    // ------------------------------------------------------------------ dialling
+    // ------------------------------------------------------------------ connecting
 
     @Override
     protected void create(boolean isStream) throws IOException {
         if (!isStream) {
-            throw new SocketException("an overlay's sockets carry streams");
+            throw new SocketException("Datagram socket creation not supported");
         }
     }
 
     @Override
     protected void connect(String name, int port) throws IOException {
-        connect(new InetSocketAddress(host.resolve(name), port), 0);
+        connect(InetSocketAddress.createUnresolved(name, port), 0);
     }
 
     @Override
@@ -109,50 +93,89 @@ final class SocketOverTcp extends SocketImpl {
         connect(new InetSocketAddress(remote, port), 0);
     }
 
+    /** Resolves names on the overlay: programs that take a socket factory leave that to the socket, or have asked the host in vain. {@link java.net.Socket} closes itself on failure. */
     @Override
     protected void connect(SocketAddress endpoint, int timeoutMillis) throws IOException {
-        var remote = (InetSocketAddress) endpoint;
-        IpAddress target = IpAddress.of(remote.getAddress());
+        InetSocketAddress remote = host.resolve((InetSocketAddress) endpoint);
+        Deadline deadline = deadline(timeoutMillis);
+        TcpConnection attempt = startConnect(remote);
+        if (deadline.remaining() > TcpSockets.NEIGHBOR_TIMEOUT.toNanos()) {
+            if (awaitHandshake(attempt, host.deadline(TcpSockets.NEIGHBOR_TIMEOUT))) {
+                return;
+            }
+            host.tcpSockets().requireNeighbor(remote.getAddress());
+        }
+        if (!awaitHandshake(attempt, deadline)) {
+            throw new SocketTimeoutException("Connect timed out");
+        }
+    }
+
+    private TcpConnection startConnect(InetSocketAddress remote) throws IOException {
         host.lock();
         try {
             requireOpen();
-            TcpConnection begun = host.tcp().connect(target, remote.getPort(), localport, this::signal);
-            if (begun == null) {
-                throw new NoRouteToHostException("No address of this endpoint, or no port of its own, for " + remote);
+            if (connection != null) {
+                throw new SocketException("Connection in progress");
             }
-            connection = begun;
-            prepare(begun);
-            var patience = new Patience(timeoutMillis, "Connect timed out");
-            while (!begun.isConnected() && begun.failure() == null) {
-                patience.await();
+            TcpConnection attempt = host.tcpSockets().connect(remote, local, this::signal);
+            adopt(attempt);
+            if (!remote.getAddress().isAnyLocalAddress()) {
+                address = remote.getAddress(); // This one carries the name that was dialed.
             }
-            TcpFailure failure = begun.failure();
-            if (failure != null) {
-                throw failure.toException();
-            }
-            address = remote.getAddress();
-            port = remote.getPort();
-            localport = begun.localPort();
-        } catch (IOException e) {
-            closeNow();
-            throw e;
+            return attempt;
         } finally {
             host.unlock();
         }
     }
 
-    private void prepare(TcpConnection mine) {
-        mine.onChange(this::signal);
-        mine.immediate(settings.is(SocketOptions.TCP_NODELAY));
-        mine.keepAlive(settings.is(SocketOptions.SO_KEEPALIVE));
+    /** Returns false if the deadline expires first. */
+    private boolean awaitHandshake(TcpConnection attempt, Deadline deadline) throws IOException {
+        host.lock();
+        try {
+            while (attempt.state() == TcpState.SYN_SENT || attempt.state() == TcpState.SYN_RECEIVED) {
+                requireOpen();
+                if (deadline.isExpired()) {
+                    return false;
+                }
+                deadline.await(host, changed);
+            }
+            requireOpen();
+            TcpFailure failure = attempt.failure();
+            // A reset follows a complete handshake, and the peer may have sent data before it.
+            if (failure != null && failure != TcpFailure.RESET) {
+                throw failure.toException();
+            }
+            return true;
+        } catch (InterruptedIOException e) {
+            throw new SocketException("Closed by interrupt", e);
+        } finally {
+            host.unlock();
+        }
     }
 
-    // ------------------------------------------------------------------ listening
+    private void adopt(TcpConnection mine) {
+        connection = mine;
+        address = mine.remoteAddress().toInetAddress();
+        port = mine.remotePort();
+        localport = mine.localPort();
+        mine.onChange(this::signal);
+        settings.applyTo(mine);
+    }
+
+    // ------------------------------------------------------------------ binding and listening
 
     @Override
-    protected void bind(InetAddress local, int port) {
-        bound = local.isAnyLocalAddress() ? null : IpAddress.of(local);
-        localport = port;
+    protected void bind(InetAddress own, int ownPort) throws IOException {
+        host.lock();
+        try {
+            requireOpen();
+            binding = host.tcpSockets().bind(own, ownPort, settings.get(StandardSocketOptions.SO_REUSEADDR));
+            address = own;
+            localport = binding.port();
+            local = new InetSocketAddress(own, localport);
+        } finally {
+            host.unlock();
+        }
     }
 
     @Override
@@ -160,11 +183,10 @@ final class SocketOverTcp extends SocketImpl {
         host.lock();
         try {
             requireOpen();
-            listener = host.tcp().listen(bound, localport, backlog, this::signal);
-            if (listener == null) {
-                throw new BindException("Address already in use: port " + localport + " of this endpoint");
+            if (binding == null) {
+                throw new SocketException("Not bound");
             }
-            localport = listener.port();
+            listener = host.tcpSockets().listen(binding, backlog, this::signal);
         } finally {
             host.unlock();
         }
@@ -175,28 +197,25 @@ final class SocketOverTcp extends SocketImpl {
         host.lock();
         try {
             requireOpen();
-            TcpListener waits = Objects.requireNonNull(listener, "not listening");
-            var patience = new Patience(settings.number(SocketOptions.SO_TIMEOUT), "Accept timed out");
-            TcpConnection next = waits.accept();
-            while (next == null) {
-                patience.await();
-                next = waits.accept();
+            TcpListener mine = listener;
+            if (mine == null) {
+                throw new SocketException("Socket is not bound yet");
             }
-            ((SocketOverTcp) socket).take(next);
+            Deadline deadline = deadline(settings.timeoutMillis());
+            TcpConnection next = mine.accept();
+            while (next == null) {
+                await(deadline, "Accept timed out");
+                next = mine.accept();
+            }
+            var accepted = (SocketOverTcp) socket;
+            accepted.settings.inherit(settings);
+            accepted.adopt(next);
         } finally {
             host.unlock();
         }
     }
 
-    private void take(TcpConnection accepted) {
-        connection = accepted;
-        address = accepted.remoteAddress().toInetAddress();
-        port = accepted.remotePort();
-        localport = accepted.localPort();
-        prepare(accepted);
-    }
-
-    // ------------------------------------------------------------------ talking
+    // ------------------------------------------------------------------ reading and writing
 
     private TcpConnection connection() throws SocketException {
         requireOpen();
@@ -207,6 +226,13 @@ final class SocketOverTcp extends SocketImpl {
         return mine;
     }
 
+    /** Describes a connection that broke after its handshake. Only {@code connect} throws the subclasses of {@link SocketException}. */
+    private static SocketException broken(TcpConnection connection, String otherwise) {
+        TcpFailure failure = connection.failure();
+        return new SocketException(
+                failure == null ? otherwise : failure.toException().getMessage());
+    }
+
     int read(byte[] into, int at, int bytes) throws IOException {
         Objects.checkFromIndexSize(at, bytes, into.length);
         if (bytes == 0) {
@@ -214,18 +240,21 @@ final class SocketOverTcp extends SocketImpl {
         }
         host.lock();
         try {
+            if (hasReadEof) {
+                return -1; // The JDK keeps saying so after close.
+            }
             TcpConnection mine = connection();
-            var patience = new Patience(settings.number(SocketOptions.SO_TIMEOUT), "Read timed out");
+            Deadline deadline = deadline(settings.timeoutMillis());
             while (true) {
-                int taken = isInputOver ? -1 : mine.read(into, at, bytes);
+                int taken = isInputShutdown ? -1 : mine.read(into, at, bytes);
                 if (taken != 0) {
+                    hasReadEof = taken < 0;
                     return taken;
                 }
-                TcpFailure failure = mine.failure();
-                if (failure != null) {
-                    throw failure.toException();
+                if (mine.state() == TcpState.CLOSED) {
+                    throw broken(mine, "Connection reset");
                 }
-                patience.await();
+                await(deadline, "Read timed out");
             }
         } finally {
             host.unlock();
@@ -234,25 +263,46 @@ final class SocketOverTcp extends SocketImpl {
 
     void write(byte[] from, int at, int bytes) throws IOException {
         Objects.checkFromIndexSize(at, bytes, from.length);
+        if (bytes == 0) {
+            return;
+        }
         host.lock();
         try {
-            var patience = new Patience(0, "");
-            int written = 0;
-            while (written < bytes) {
-                TcpConnection mine = connection();
-                TcpFailure failure = mine.failure();
-                if (failure != null) {
-                    throw failure.toException();
-                }
-                int taken = mine.write(from, at + written, bytes - written);
-                written += taken;
-                if (taken == 0) {
-                    patience.await();
-                }
+            Deadline never = host.noDeadline();
+            while (isWriting) {
+                never.await(host, changed);
+            }
+            int written = writeSome(from, at, bytes);
+            if (written < bytes) {
+                writeRest(from, at + written, bytes - written, never);
             }
         } finally {
             host.unlock();
         }
+    }
+
+    private void writeRest(byte[] from, int at, int bytes, Deadline never) throws IOException {
+        isWriting = true;
+        try {
+            for (int written = 0; written < bytes; ) {
+                int taken = writeSome(from, at + written, bytes - written);
+                written += taken;
+                if (taken == 0) {
+                    never.await(host, changed);
+                }
+            }
+        } finally {
+            isWriting = false;
+            signal();
+        }
+    }
+
+    private int writeSome(byte[] from, int at, int bytes) throws SocketException {
+        TcpConnection mine = connection();
+        if (isOutputShutdown || mine.state() == TcpState.CLOSED) {
+            throw broken(mine, "Broken pipe");
+        }
+        return mine.write(from, at, bytes);
     }
 
     @Override
@@ -269,17 +319,25 @@ final class SocketOverTcp extends SocketImpl {
     protected int available() throws IOException {
         host.lock();
         try {
-            return isInputOver ? 0 : connection().available();
+            TcpConnection mine = connection();
+            return isInputShutdown ? 0 : mine.available();
         } finally {
             host.unlock();
         }
     }
 
     @Override
+    protected void sendUrgentData(int data) throws IOException {
+        throw new SocketException("Urgent data is not supported (RFC 6093 advises against it)");
+    }
+
+    // ------------------------------------------------------------------ closing
+
+    @Override
     protected void shutdownInput() {
         host.lock();
         try {
-            isInputOver = true;
+            isInputShutdown = true;
             signal();
         } finally {
             host.unlock();
@@ -291,46 +349,54 @@ final class SocketOverTcp extends SocketImpl {
         host.lock();
         try {
             connection().end();
+            isOutputShutdown = true;
+            signal();
         } finally {
             host.unlock();
         }
-    }
-
-    @Override
-    protected void sendUrgentData(int data) throws IOException {
-        throw new SocketException("Urgent data is not supported (RFC 6093 advises against it)");
     }
 
     @Override
     protected void close() {
         host.lock();
         try {
-            closeNow();
+            if (isClosed) {
+                return;
+            }
+            isClosed = true;
+            signal();
+            if (listener != null) {
+                listener.close();
+            }
+            if (binding != null) {
+                binding.release();
+            }
+            if (connection != null) {
+                host.tcpSockets().close(connection, settings.get(StandardSocketOptions.SO_LINGER));
+            }
         } finally {
             host.unlock();
         }
     }
 
-    private void closeNow() {
-        if (isClosed) {
-            return;
-        }
-        isClosed = true;
-        if (listener != null) {
-            listener.close();
-        }
-        if (connection != null) {
-            connection.onChange(() -> {});
-            if (settings.number(SocketOptions.SO_LINGER) == 0) {
-                connection.abort();
-            } else {
-                connection.close();
-            }
-        }
-        signal();
+    // ------------------------------------------------------------------ options
+
+    @Override
+    protected Set<SocketOption<?>> supportedOptions() {
+        return settings.supported();
     }
 
-    // ------------------------------------------------------------------ options
+    @Override
+    protected <T> void setOption(SocketOption<T> option, T value) throws SocketException {
+        host.lock();
+        try {
+            requireOpen();
+            settings.set(option, value);
+            applySettings();
+        } finally {
+            host.unlock();
+        }
+    }
 
     @Override
     public void setOption(int option, Object value) throws SocketException {
@@ -338,11 +404,27 @@ final class SocketOverTcp extends SocketImpl {
         try {
             requireOpen();
             settings.set(option, value);
-            if (connection != null && option == SocketOptions.TCP_NODELAY) {
-                connection.immediate((boolean) value);
-            } else if (connection != null && option == SocketOptions.SO_KEEPALIVE) {
-                connection.keepAlive((boolean) value);
+            if (option != SocketOptions.SO_TIMEOUT) { // Some clients set it before every read.
+                applySettings();
             }
+        } finally {
+            host.unlock();
+        }
+    }
+
+    private void applySettings() {
+        if (connection != null) {
+            settings.applyTo(connection);
+        }
+    }
+
+    @Override
+    protected <T> T getOption(SocketOption<T> option) throws SocketException {
+        host.lock();
+        try {
+            requireOpen();
+            settings.requireSupported(option);
+            return settings.get(option);
         } finally {
             host.unlock();
         }
@@ -363,6 +445,6 @@ final class SocketOverTcp extends SocketImpl {
         if (connection != null) {
             return connection.localAddress().toInetAddress();
         }
-        return (bound == null ? IpAddress.parse("0.0.0.0") : bound).toInetAddress();
+        return (local == null ? new InetSocketAddress(0) : local).getAddress();
     }
 }

@@ -39,7 +39,7 @@ class ReassemblyTest {
         Memory packet = Memory.of(new byte[fragment.remaining()]);
         packet.put(0, fragment, fragment.remaining());
         assertThat(Reassembly.isFragment(packet, packet.size())).isTrue();
-        return reassembly.add(packet, packet.size(), nowNanos);
+        return reassembly.add(this, packet, packet.size(), nowNanos);
     }
 
     @ParameterizedTest
@@ -75,6 +75,15 @@ class ReassemblyTest {
     }
 
     @Test
+    void fragmentsForDifferentHostsAreNeverCombined() {
+        List<ByteBuffer> fragments = cut(datagram("10.0.0.1", "10.0.0.2", 2000), MTU, 1);
+        assertThat(add(fragments.getFirst(), 0)).isNull();
+        Memory last = Memory.of(fragments.getLast().array());
+        assertThat(reassembly.add("another host", last, last.size(), 0)).isNull();
+        assertThat(add(fragments.getLast(), 0)).isNotNull();
+    }
+
+    @Test
     void whatNeverGetsWholeIsForgotten() {
         for (int i = 0; i < 10_000; i++) {
             assertThat(add(first(i), 0)).isNull();
@@ -102,8 +111,8 @@ class ReassemblyTest {
             }
             Memory packet = Memory.of(bytes);
             if (Reassembly.isFragment(packet, bytes.length)) {
-                Memory whole = reassembly.add(packet, bytes.length, i * 1000L);
-                assertThat(whole == null || whole.size() <= 65_535).isTrue();
+                Memory whole = reassembly.add(this, packet, bytes.length, i * 1000L);
+                assertThat(whole == null || whole.size() <= 65_575).isTrue();
             }
             assertThat(reassembly.waiting()).isBetween(0, Reassembly.MOST_WAITING);
         }

@@ -136,6 +136,14 @@ public final class MemoryDevice implements PacketDevice {
     public void handOver(PacketDevice other) {
         other.signalTo(() -> worker.raise());
         successor = other;
+        if (closed) {
+            other.close();
+        }
+    }
+
+    /** Undoes {@link #handOver}: arriving packets can be {@linkplain #read read} here again. The caller closes the other device. */
+    public void takeBack() {
+        successor = null;
     }
 
     @Override

@@ -35,45 +35,46 @@ public final class Fragmenter {
             network.accept(whole);
             return;
         }
-        int header = IpHeader.length(packet.source());
-        int inFront = packet.source().isIpv4() ? header : header + Ipv6Extension.LENGTH;
+        cut(
+                packet.source(),
+                packet.destination(),
+                packet.protocol(),
+                whole.position(IpHeader.length(packet.source())),
+                network);
+    }
+
+    /**
+     * Sends a payload that does not fit into one packet as fragments. Unlike an {@link IpPacket}, it can have the full 65,535 bytes that IPv6 allows.
+     *
+     * @param payload the transport header with its final checksum, and the data; the position is not changed
+     */
+    public void cut(IpAddress from, IpAddress to, int protocol, ByteBuffer payload, Consumer<ByteBuffer> network) {
+        int inFront = IpHeader.length(from) + (from.isIpv4() ? 0 : Ipv6Extension.LENGTH);
         int most = (mtu - inFront) & -UNIT;
-        int payload = whole.remaining() - header;
         int number = identification.getAndIncrement();
-        for (int offset = 0; offset < payload; offset += most) {
-            int bytes = Math.min(most, payload - offset);
-            Memory fragment = Memory.of(new byte[inFront + bytes]);
-            boolean hasMore = offset + bytes < payload;
-            if (packet.source().isIpv4()) {
-                writeIpv4(fragment, packet, bytes, number, offset, hasMore);
+        for (int offset = 0; offset < payload.remaining(); offset += most) {
+            int bytes = Math.min(most, payload.remaining() - offset);
+            var content = new byte[inFront + bytes];
+            Memory fragment = Memory.of(content);
+            boolean hasMore = offset + bytes < payload.remaining();
+            if (from.isIpv4()) {
+                var _ = IpHeader.write(fragment, 0, bytes, HOP_LIMIT, protocol, from, to);
+                markIpv4(fragment, number, offset, hasMore);
             } else {
-                writeIpv6(fragment, packet, bytes, number, offset, hasMore);
+                int at = IpHeader.write(
+                        fragment, 0, Ipv6Extension.LENGTH + bytes, HOP_LIMIT, Ipv6Extension.FRAGMENT, from, to);
+                Ipv6Extension.writeFragment(fragment, at, protocol, offset, hasMore, number);
             }
-            fragment.put(inFront, whole.slice(header + offset, bytes), bytes);
-            network.accept(ByteBuffer.wrap(fragment.toArray()));
+            payload.get(payload.position() + offset, content, inFront, bytes);
+            network.accept(ByteBuffer.wrap(content));
         }
     }
 
-    private static void writeIpv4(
-            Memory fragment, IpPacket packet, int bytes, int number, int offset, boolean hasMore) {
-        var _ = IpHeader.write(fragment, 0, bytes, HOP_LIMIT, packet.protocol(), packet.source(), packet.destination());
+    private static void markIpv4(Memory fragment, int number, int offset, boolean hasMore) {
         fragment.u16(Ipv4Header.IDENTIFICATION, number & 0xffff);
         fragment.u16(Ipv4Header.FRAGMENT, offset / UNIT | (hasMore ? Ipv4Header.MORE_FRAGMENTS : 0));
         fragment.u16(Ipv4Header.CHECKSUM, 0);
         fragment.u16(
                 Ipv4Header.CHECKSUM, InternetChecksum.finish(InternetChecksum.sum(fragment, 0, Ipv4Header.LENGTH)));
-    }
-
-    private static void writeIpv6(
-            Memory fragment, IpPacket packet, int bytes, int number, int offset, boolean hasMore) {
-        int at = IpHeader.write(
-                fragment,
-                0,
-                Ipv6Extension.LENGTH + bytes,
-                HOP_LIMIT,
-                Ipv6Extension.FRAGMENT,
-                packet.source(),
-                packet.destination());
-        Ipv6Extension.writeFragment(fragment, at, packet.protocol(), offset, hasMore, number);
     }
 }

@@ -1,0 +1,24 @@
+package io.dunlin.node;
+
+import io.dunlin.tcp.sockets.Routes;
+import io.dunlin.vxlan.wire.IpAddress;
+
+/** What the sockets of an endpoint can reach: the subnets of its network, and everything else if it has a gateway. */
+record EndpointRoutes(OverlayNetwork network, EndpointOptions options) implements Routes {
+    @Override
+    public boolean hasRoute(IpAddress address) {
+        return options.hasGateway()
+                || options.isAnsweredAnywhere()
+                || network.spec().subnetOf(address).isPresent();
+    }
+
+    @Override
+    public boolean isUnassigned(IpAddress address) {
+        NodeContext node = network.node();
+        synchronized (node.lock()) {
+            return network.plan().admits(address)
+                    && !network.isTaken(address)
+                    && node.services().definitions().ownerOf(network.vni(), address) == null;
+        }
+    }
+}

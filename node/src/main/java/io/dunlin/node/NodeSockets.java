@@ -1,0 +1,58 @@
+package io.dunlin.node;
+
+import static io.dunlin.node.background.NodeLog.LOG;
+
+import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.SocketHosts;
+import io.dunlin.vxlan.io.MemoryDevice;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Starts and shuts down the sockets of a node's endpoints. Thread-safe.
+ *
+ * <p>Draining needs only the workers, which never take the node's lock, so it cannot deadlock with that lock. Callers still avoid holding it, so that the node stays responsive meanwhile.
+ */
+final class NodeSockets {
+    private final String node;
+    private final Duration drainTimeout;
+    private final SocketHosts hosts;
+
+    NodeSockets(NodeContext node, Duration drainTimeout) {
+        this.node = node.name();
+        this.drainTimeout = drainTimeout;
+        this.hosts = new SocketHosts(node.nanoClock(), node.entropy(), node.bufferBudget());
+    }
+
+    SocketHost open(OverlayNetwork network, EndpointSpec spec, EndpointOptions options, MemoryDevice device) {
+        return hosts.open(
+                spec.name(),
+                device,
+                spec.addresses(),
+                new EndpointNames(network),
+                new EndpointRoutes(network, options));
+    }
+
+    /** Waits for the closed connections of the endpoints, and leaves their sockets open. */
+    void drain(List<Endpoint> endpoints) {
+        hosts.drain(hostsOf(endpoints), drainTimeout);
+    }
+
+    /** Drains the endpoints' closed connections and resets the others. Must precede detaching them, which removes their routes. */
+    void shutDown(List<Endpoint> endpoints) {
+        int truncated = hosts.shutDown(hostsOf(endpoints), drainTimeout);
+        if (truncated > 0) {
+            LOG.warn(
+                    "node {}: reset {} closed connection(s) with data that the peer had not acknowledged within the drain timeout of {} ms",
+                    node,
+                    truncated,
+                    drainTimeout.toMillis());
+        }
+    }
+
+    private static List<SocketHost> hostsOf(List<Endpoint> endpoints) {
+        return endpoints.stream()
+                .flatMap(endpoint -> endpoint.startedSockets().stream())
+                .toList();
+    }
+}

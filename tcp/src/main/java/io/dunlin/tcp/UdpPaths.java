@@ -1,0 +1,56 @@
+package io.dunlin.tcp;
+
+import io.dunlin.vxlan.wire.Fragmenter;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/** Remembers the destinations whose path MTU is below the network's (RFC 1191, RFC 8201), so that datagrams to them are fragmented accordingly. Not thread-safe. */
+final class UdpPaths {
+    private static final int MAX_PATHS = 1024;
+
+    /** After this time the full MTU is tried again (RFC 1191 section 6.3). */
+    private static final long LIFETIME = TimeUnit.MINUTES.toNanos(10);
+
+    /** Linux's min_pmtu. */
+    private static final int MIN_IPV4_MTU = 552;
+
+    private static final int MIN_IPV6_MTU = 1280;
+
+    /** The MTU towards a destination, and the fragmenter for that size. */
+    record Path(int mtu, Fragmenter fragmenter, long learnedNanos) {}
+
+    private final RandomGenerator random;
+    private final Path full;
+
+    /** Ordered from the oldest to the newest. */
+    private final SequencedMap<IpAddress, Path> narrow = new LinkedHashMap<>();
+
+    UdpPaths(int mtu, RandomGenerator random) {
+        this.random = random;
+        this.full = new Path(mtu, new Fragmenter(mtu, random.nextInt()), 0);
+    }
+
+    Path to(IpAddress destination) {
+        return narrow.isEmpty() ? full : narrow.getOrDefault(destination, full);
+    }
+
+    /** Records the MTU that an ICMP error has reported. Such an error can only lower it. */
+    void learn(IpAddress destination, int reported, long nowNanos) {
+        int mtu = Math.max(reported, destination.isIpv4() ? MIN_IPV4_MTU : MIN_IPV6_MTU);
+        if (mtu < to(destination).mtu()) {
+            narrow.putLast(destination, new Path(mtu, new Fragmenter(mtu, random.nextInt()), nowNanos));
+            if (narrow.size() > MAX_PATHS) {
+                narrow.pollFirstEntry();
+            }
+        }
+    }
+
+    void expire(long nowNanos) {
+        while (!narrow.isEmpty() && nowNanos - narrow.firstEntry().getValue().learnedNanos() > LIFETIME) {
+            narrow.pollFirstEntry();
+        }
+    }
+}

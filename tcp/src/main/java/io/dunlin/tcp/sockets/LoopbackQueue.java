@@ -1,0 +1,70 @@
+package io.dunlin.tcp.sockets;
+
+import io.dunlin.tcp.Loopback;
+import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.Memory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the packets that a host sends from its loopback address to its loopback address. They are delivered when the host's lock is released, because the protocols are not reentrant.
+ * Guarded by that lock.
+ */
+final class LoopbackQueue {
+    private static final int MAX_PACKET = 65_535;
+    private static final int CAPACITY = 4 << 16;
+
+    /** Each packet follows its length. Null until the first packet, because most hosts never use loopback. */
+    private @Nullable Memory packets;
+
+    /** The protocols expect a packet at the start of its memory. */
+    private @Nullable Memory current;
+
+    private int head;
+    private int tail;
+
+    /** Returns whether both addresses of the packet at {@code ip} are loopback addresses. */
+    static boolean isLoopback(Memory memory, int ip) {
+        return isLoopback(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip))
+                && isLoopback(IpHeader.sourceHigh(memory, ip), IpHeader.sourceLow(memory, ip));
+    }
+
+    private static boolean isLoopback(long high, long low) {
+        return high == 0 && (low == Loopback.IPV4.low() || low == Loopback.IPV6.low());
+    }
+
+    boolean isEmpty() {
+        return head == tail;
+    }
+
+    /** Returns whether a packet of any size fits and still leaves space for acknowledgments. */
+    boolean hasSpaceForData() {
+        return tail <= CAPACITY - 2 * MAX_PACKET;
+    }
+
+    /** Copies a packet into the queue. A full queue drops it, as any network does. */
+    void add(Memory memory, int ip, int bytes) {
+        if (packets == null) {
+            packets = Memory.of(new byte[CAPACITY]);
+            current = Memory.of(new byte[MAX_PACKET]);
+        }
+        if (tail + Integer.BYTES + bytes <= CAPACITY) {
+            packets.i32(tail, bytes);
+            memory.copyTo(packets, ip, tail + Integer.BYTES, bytes);
+            tail += Integer.BYTES + bytes;
+        }
+    }
+
+    /** Delivers all packets, including the replies that they cause. */
+    void deliverTo(SocketHost host) {
+        while (!isEmpty() && packets != null && current != null) {
+            int bytes = packets.i32(head);
+            packets.copyTo(current, head + Integer.BYTES, 0, bytes);
+            head += Integer.BYTES + bytes;
+            if (isEmpty()) {
+                head = 0;
+                tail = 0;
+            }
+            host.take(current, bytes);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.dunlin.tcp.sockets;
+
+import io.dunlin.tcp.TcpListener;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.net.BindException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The TCP ports that sockets of one host have bound. As on Linux, two sockets can share an address and a port if both have SO_REUSEADDR and neither listens. Guarded by the host's lock.
+ */
+final class PortBindings {
+    /** Linux's default ip_local_port_range. */
+    private static final int FIRST_EPHEMERAL = 32_768;
+
+    private static final int EPHEMERAL_PORTS = 28_232;
+
+    private final RandomGenerator random;
+    private final Map<Integer, List<Binding>> byPort = new HashMap<>();
+
+    /** One socket's claim on a port. */
+    final class Binding {
+        private final @Nullable IpAddress address;
+        private final int port;
+        private final boolean isReusable;
+        private @Nullable TcpListener listener;
+
+        private Binding(@Nullable IpAddress address, int port, boolean isReusable) {
+            this.address = address;
+            this.port = port;
+            this.isReusable = isReusable;
+        }
+
+        /** Returns null for the wildcard address. */
+        @Nullable
+        IpAddress address() {
+            return address;
+        }
+
+        int port() {
+            return port;
+        }
+
+        private boolean excludes(@Nullable IpAddress other, boolean isOtherReusable) {
+            boolean overlaps = address == null || other == null || address.equals(other);
+            return overlaps && (listener != null || !isReusable || !isOtherReusable);
+        }
+
+        void listensWith(TcpListener started) {
+            listener = started;
+        }
+
+        void releaseIfListenerIsClosed() {
+            if (listener != null && listener.isClosed()) {
+                release();
+            }
+        }
+
+        /** Frees the port. Idempotent. */
+        void release() {
+            byPort.computeIfPresent(port, (_, bindings) -> {
+                bindings.remove(this);
+                return bindings.isEmpty() ? null : bindings;
+            });
+        }
+    }
+
+    PortBindings(RandomGenerator random) {
+        this.random = random;
+    }
+
+    /**
+     * Claims a port.
+     *
+     * @param address null for the wildcard address
+     * @param port 0 for a random ephemeral port
+     */
+    Binding bind(@Nullable IpAddress address, int port, boolean isReusable) throws BindException {
+        var binding = new Binding(address, port == 0 ? ephemeralPort() : port, isReusable);
+        List<Binding> others = byPort.computeIfAbsent(binding.port, _ -> new ArrayList<>());
+        if (others.stream().anyMatch(other -> other.excludes(address, isReusable))) {
+            throw inUse();
+        }
+        others.add(binding);
+        return binding;
+    }
+
+    private int ephemeralPort() throws BindException {
+        int first = random.nextInt(EPHEMERAL_PORTS);
+        for (int i = 0; i < EPHEMERAL_PORTS; i++) {
+            int port = FIRST_EPHEMERAL + (first + i) % EPHEMERAL_PORTS;
+            if (!byPort.containsKey(port)) {
+                return port;
+            }
+        }
+        throw inUse();
+    }
+
+    static BindException inUse() {
+        return new BindException("Address already in use");
+    }
+}
