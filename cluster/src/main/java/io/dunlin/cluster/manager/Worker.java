@@ -5,7 +5,10 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
 import io.dunlin.cluster.consensus.DiskFiles;
 import io.dunlin.cluster.identity.Credentials;
+import io.dunlin.cluster.identity.Subject;
+import io.dunlin.cluster.identity.Untrusted;
 import io.dunlin.cluster.link.Calls;
+import io.dunlin.cluster.link.Link;
 import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.manager.Joining.Member;
 import io.dunlin.cluster.state.ClusterState;
@@ -19,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -44,6 +48,8 @@ public final class Worker implements Closeable {
 
     /** Between two rounds over managers that are unreachable or have no leader. */
     private static final Duration RETRY = Duration.ofMillis(100);
+
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     private final Setup setup;
     private final WorkerFiles files;
@@ -129,6 +135,41 @@ public final class Worker implements Closeable {
         } catch (MalformedBytes e) {
             return Optional.empty(); // Damaged, or of another version: the managers send it again.
         }
+    }
+
+    /**
+     * Finds the managers at new addresses. Whoever answers there proves with its certificate which manager of this swarm
+     * it is, and this node keeps its identity.
+     *
+     * @throws io.dunlin.cluster.identity.Untrusted if no manager of this swarm answers, but another swarm's does
+     * @throws Refused if the managers have removed this node, or do not know it
+     * @throws IOException if nobody answers
+     */
+    public void findManagers(Collection<InetSocketAddress> addresses) throws IOException {
+        IOException failure = new IOException("no manager is named");
+        boolean isFound = false;
+        for (InetSocketAddress address : addresses) {
+            try (Link link = Link.connect(address, credentials.tls(), CONNECT_TIMEOUT)) {
+                String manager = Subject.of(link.certificate().orElseThrow()).node();
+                if (!manager.equals(node())) {
+                    setup.book().correct(manager, address.getHostString(), address.getPort());
+                }
+                isFound = true;
+                // An expired certificate would be refused here, and is renewed next.
+                if (!credentials.current().isDue(setup.host().clock().instant())) {
+                    var _ = link.call(watch(new byte[0]), CONNECT_TIMEOUT);
+                }
+            } catch (Refused e) {
+                throw new Refused(ManagerContact.explain(e));
+            } catch (IOException e) { // Also from a manager that was found, but has no leader yet.
+                failure = failure instanceof Untrusted ? failure : e;
+            }
+        }
+        if (!isFound) {
+            throw failure;
+        }
+        keepManagers();
+        session.moved(); // A call to an old address may still wait for its timeout.
     }
 
     /** The known addresses: first those of the current managers, then those of nodes that were or may have become one. */
