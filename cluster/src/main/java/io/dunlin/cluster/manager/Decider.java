@@ -84,7 +84,7 @@ final class Decider {
     /** Decides as the leader, or fails with another exception than {@link Refused}. */
     Outcome decideHere(Request request) throws IOException {
         try {
-            return consensus.ask(request).get(OF_LEADER.toMillis(), TimeUnit.MILLISECONDS);
+            return Proposals.propose(consensus, request).get(OF_LEADER.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("this manager does not lead, or cannot decide", e);
         } catch (InterruptedException e) {

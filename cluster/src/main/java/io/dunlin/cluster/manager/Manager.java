@@ -11,6 +11,7 @@ import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.link.CallLinks;
 import io.dunlin.cluster.link.Gate;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A manager of a swarm: it decides with the others, lets nodes in, and answers them. */
 public final class Manager implements Agreement, Closeable {
@@ -68,6 +70,7 @@ public final class Manager implements Agreement, Closeable {
     private final SignsOfLife signs;
     private final Errands errands;
     private final Vault vault;
+    private final RootRotation rotation;
     private volatile boolean hasCaughtUp;
 
     /**
@@ -98,7 +101,7 @@ public final class Manager implements Agreement, Closeable {
         this.identity = new Identity(files, credentials, roots, host.clock(), host.random());
         this.requests = new Requests(seat.self().node(), host.clock());
         this.calls = new CallLinks(identity::tls, host.nanoClock());
-        this.peers = new PeerLinks(setup.book(), calls, host);
+        this.peers = new PeerLinks(setup.book(), calls, host, identity::endorsement);
         var watches = new Watches(this::news);
         this.consensus = Consensus.start(
                 seat,
@@ -140,6 +143,7 @@ public final class Manager implements Agreement, Closeable {
         }
         moved(setup.advertise());
         this.meetings = new Meetings(node(), setup.book(), calls, this, host);
+        this.rotation = new RootRotation(office, calls, host);
     }
 
     /** Announces the host's new address, and drops the connections from its old one. */
@@ -267,7 +271,10 @@ public final class Manager implements Agreement, Closeable {
 
     @Override
     public Collection<String> silent() {
-        return quorum().silent().stream().map(Peer::node).toList();
+        // Raft tells only the leader who is missing, so a follower relies on its own calls to the others.
+        return Stream.concat(quorum().silent().stream().map(Peer::node), meetings.unreachable().stream())
+                .distinct()
+                .toList();
     }
 
     @Override
@@ -292,7 +299,9 @@ public final class Manager implements Agreement, Closeable {
 
     /** Says why this manager is stopped, or which internal error it recently had; empty if all is well. Does not block. */
     public String trouble() {
-        return decider.stopped().or(consensus::internalError).orElse("");
+        return decider.stopped()
+                .or(consensus::internalError)
+                .orElseGet(() -> gate.trouble().isEmpty() ? rotation.trouble() : gate.trouble());
     }
 
     /** Whether a failure, such as a full disk, keeps this manager from voting and committing. It restarts by itself, and can be read meanwhile. */
@@ -319,7 +328,7 @@ public final class Manager implements Agreement, Closeable {
     public JoinToken token(Role role) throws IOException {
         int turns = read(state -> state.tokenTurns(role));
         try {
-            return roots.inUse().token(role, turns);
+            return roots.token(role, turns);
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
@@ -333,20 +342,9 @@ public final class Manager implements Agreement, Closeable {
         return token(role);
     }
 
-    /**
-     * Begins to replace the swarm's root. All nodes get certificates of the next one by themselves, and those that are off when they come back. After the last one the root
-     * before is worth nothing any more, and neither are the tokens of its time.
-     */
+    /** Starts a {@linkplain RootRotation rotation of the root CA}. Earlier join tokens stop working at once. */
     public void replaceRoot() throws IOException {
-        Host host = setup.host();
-        try {
-            RootAuthority next =
-                    RootAuthority.create(read(ClusterState::swarm), host.clock().instant(), host.random());
-            vault.admit(next);
-            require(new Command.ReplaceRoot(next.certificatePem(), roots.inUse().seal(next, host.random())));
-        } catch (GeneralSecurityException e) {
-            throw new IOException("cannot make the swarm's next root", e);
-        }
+        rotation.rotate();
     }
 
     /** Names the nodes that have no certificate yet of the root that replaces the one in use. */
@@ -386,10 +384,15 @@ public final class Manager implements Agreement, Closeable {
     /** Adds to a view what the node needs beside it. Runs on the thread that the state belongs to. */
     private News news(NodeView view) {
         try {
-            return new News(consensus.applied(), view, roots.gossipKeys(view.removals()));
+            return new News(consensus.applied(), view, gossipKeys(view));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has it", e);
         }
+    }
+
+    /** A node that was just removed still gets its empty view, but with a key that nobody else has. */
+    private List<byte[]> gossipKeys(NodeView view) throws GeneralSecurityException {
+        return view.name().isEmpty() ? List.of(Seal.newKey(setup.host().random())) : roots.gossipKeys(view.removals());
     }
 
     @Override
@@ -435,6 +438,7 @@ public final class Manager implements Agreement, Closeable {
 
     @Override
     public void close() throws IOException {
+        rotation.close();
         meetings.close();
         gate.close();
         consensus.end();

@@ -100,16 +100,19 @@ final class ManagerDirectory {
             var _ = Identity.read(files);
             return "";
         } catch (IOException e) {
-            reissue(files, root, seat, setup.host());
+            reissue(files, root, seat, setup);
             return setup.directory().resolve(CREDENTIALS) + " was damaged (" + e.getMessage()
                     + "), and the manager has issued itself a new certificate: check this disk";
         }
     }
 
     /** A manager has the root's key, so its own certificate can be replaced without anybody's help. */
-    private static void reissue(DiskFiles files, RootAuthority root, Seat seat, Host host) throws DamagedLog {
+    private static void reissue(DiskFiles files, RootAuthority root, Seat seat, Manager.Setup setup) throws DamagedLog {
+        Host host = setup.host();
         try {
-            KeyPair keys = Keys.make(host.random());
+            // The other managers recognize the node by its key, which its worker has too.
+            Path ofWorker = setup.directory().resolveSibling(Membership.WORKER).resolve(CREDENTIALS);
+            KeyPair keys = Credentials.read(Files.readString(ofWorker)).keys();
             X509Certificate certificate = root.sign(
                     Keys.request(keys),
                     new Subject(seat.swarm(), seat.self().node(), Role.MANAGER),
