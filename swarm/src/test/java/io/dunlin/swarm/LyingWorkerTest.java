@@ -1,0 +1,159 @@
+package io.dunlin.swarm;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.dunlin.cluster.identity.JoinToken;
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.Membership;
+import io.dunlin.cluster.manager.Memberships;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.ClusterStats;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerEndpoint;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.addresses.AddressAuthority;
+import io.dunlin.node.managers.Allocations;
+import io.dunlin.node.managers.Managers;
+import io.dunlin.swarm.overlay.SwarmGossip;
+import io.dunlin.swarm.overlay.SwarmManagers;
+import io.dunlin.swarm.overlay.SwarmSettings;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A worker with a valid certificate and gossip key announces addresses without asking the managers. */
+class LyingWorkerTest {
+    private static final String MANAGER = "127.0.139.1";
+
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void close() throws Exception {
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
+    }
+
+    private <T extends AutoCloseable> T keep(T closeable) {
+        open.push(closeable);
+        return closeable;
+    }
+
+    private SwarmConfig config(String name, int host) {
+        String address = "127.0.139." + host;
+        NodeConfig node =
+                NodeConfig.named(name).dataPath(address).underlayMtu(1500).socket(NodeConfig.SocketKind.PORTABLE);
+        return SwarmConfig.of(node, directory.resolve(name)).listen(address);
+    }
+
+    @Test
+    void itsClaimsAreRefusedAlsoAfterARestartWithoutManagers() throws Exception {
+        SwarmNode manager = keep(SwarmNode.init(config("manager", 1)));
+        manager.swarm().createNetwork(SwarmNetworkSpec.named("shared").subnet("10.1.0.0/24"));
+        manager.swarm().createNetwork(SwarmNetworkSpec.named("other").subnet("10.2.0.0/24"));
+        IpAddress vip = manager.swarm()
+                .createService("shared", ServiceSpec.named("web"))
+                .spec()
+                .vips()
+                .getFirst();
+        String token = manager.joinToken(SwarmRole.WORKER);
+        SwarmNode victim = keep(SwarmNode.join(config("victim", 2), token, MANAGER));
+        IpAddress db = attach(manager.network("shared"), EndpointSpec.named("db"));
+        attach(victim.network("shared"), EndpointSpec.named("client"));
+        attach(victim.network("other"), EndpointSpec.named("client"));
+
+        OverlayNode liar = startLiar(config("liar", 3), token, "127.0.139.2");
+        OverlayNetwork shared = liar.network(NetworkSpec.named("shared"));
+        attach(shared, EndpointSpec.named("stolen").address(db.toString()));
+        attach(shared, EndpointSpec.named("vip").address(vip.toString()));
+        attach(
+                liar.network(NetworkSpec.named("other")),
+                EndpointSpec.named("intruder").address("10.2.0.99"));
+        var _ = shared.service(ServiceSpec.named("web").vip("10.1.0.200"));
+        IpAddress honest = attach(shared, EndpointSpec.named("honest"));
+
+        await(() -> victim.overlay().cluster().toString(), () -> refused(victim) == 4);
+        assertThat(victim.network("shared").peers().all())
+                .extracting(PeerEndpoint::name, PeerEndpoint::addresses)
+                .containsExactly(tuple("db", List.of(db)), tuple("honest", List.of(honest)));
+        assertThat(victim.network("other").peers().all()).isEmpty();
+        assertThat(victim.network("shared")
+                        .services()
+                        .status("web")
+                        .orElseThrow()
+                        .spec()
+                        .vips())
+                .containsExactly(vip);
+
+        victim.close();
+        manager.close();
+        OverlayNetwork again =
+                keep(SwarmNode.resume(config("victim", 2)).orElseThrow()).network("shared");
+        assertThat(again.peers().await("honest", Duration.ofMinutes(1))).isPresent();
+        assertThat(again.peers().all()).extracting(PeerEndpoint::name).containsExactly("honest");
+    }
+
+    private static long refused(SwarmNode node) {
+        return node.overlay().cluster().orElseThrow().refused().getOrDefault(ClusterStats.Refusal.ADDRESS, 0L);
+    }
+
+    private static IpAddress attach(OverlayNetwork network, EndpointSpec endpoint) throws IOException {
+        return network.attach(endpoint.inMemory()).spec().addresses().getFirst();
+    }
+
+    /** Joins the swarm, and starts a node that takes every address that it wants. */
+    private OverlayNode startLiar(SwarmConfig config, String token, String seed) throws IOException {
+        Host host = ThisHost.get();
+        var listen = new InetSocketAddress(config.reachedAt(), SwarmConfig.MANAGER_PORT);
+        var setup = new Membership.Setup(config.node().name(), config.directory(), listen, host, Duration.ofMinutes(1));
+        Membership membership = keep(Memberships.join(
+                setup,
+                config.reachedAt(),
+                JoinToken.parse(token),
+                List.of(new InetSocketAddress(MANAGER, SwarmConfig.MANAGER_PORT))));
+        var _ = membership.await(_ -> true, Duration.ofMinutes(1));
+        GossipConfig gossip = keep(SwarmGossip.of(membership))
+                .config(config.reachedAt(), config.reachedAt())
+                .seeds(List.of(new HostPort(seed, GossipConfig.DEFAULT_PORT)));
+        var real = new SwarmManagers(membership, host);
+        Managers lying = proxy(Managers.class, (_, method, arguments) -> switch (method.getName()) {
+            case "addresses" -> selfServing((AddressAuthority) method.invoke(real, arguments));
+            case "allocations" -> proxy(Allocations.class, (_, _, _) -> false); // so it sees no conflict itself
+            default -> method.invoke(real, arguments);
+        });
+        return keep(
+                OverlayNode.start(SwarmSettings.complete(config.node(), membership, gossip), config.options(), lying));
+    }
+
+    private static AddressAuthority selfServing(AddressAuthority real) {
+        return proxy(
+                AddressAuthority.class,
+                (_, method, arguments) -> method.getName().equals("attach") && !arguments[2].equals(List.of())
+                        ? arguments[2]
+                        : method.invoke(real, arguments));
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+}
