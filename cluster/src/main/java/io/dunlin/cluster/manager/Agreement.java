@@ -34,6 +34,11 @@ public interface Agreement {
     /** The node whose manager leads, as far as this one knows. */
     Optional<String> leader();
 
+    /** Whether a failure, such as a full disk, keeps this manager from voting and committing. Meanwhile its state can be read, but may be stale. */
+    default boolean isStopped() {
+        return false;
+    }
+
     /**
      * Looks for signs of life of nodes that gossip misses: each manager has them ask again. Takes half a second.
      *

@@ -109,7 +109,7 @@ final class Decider {
                         "this manager is stopped, because " + cause + ". It restarts by itself once that is fixed");
     }
 
-    String undecided() {
+    private String undecided() {
         Quorum quorum = consensus.quorum();
         List<Peer> silent = quorum.silent();
         String missing = silent.isEmpty()

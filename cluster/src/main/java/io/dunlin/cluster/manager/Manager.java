@@ -304,14 +304,9 @@ public final class Manager implements Agreement, Closeable {
                 .orElseGet(() -> gate.trouble().isEmpty() ? rotation.trouble() : gate.trouble());
     }
 
-    /** Whether a failure, such as a full disk, keeps this manager from voting and committing. It restarts by itself, and can be read meanwhile. */
+    @Override
     public boolean isStopped() {
         return consensus.stoppedBy().isPresent();
-    }
-
-    /** Says why the managers have no leader, and names the missing ones; empty if they have one, or if this manager is stopped. Does not block. */
-    public String quorumTrouble() {
-        return isStopped() || leader().isPresent() ? "" : decider.undecided();
     }
 
     /** Where it listens. */

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -147,11 +148,6 @@ public final class Membership implements SwarmPart, Closeable {
                 .orElse("");
     }
 
-    /** See {@link Manager#quorumTrouble}. Empty on a worker, which learns of a lost quorum through {@link #trouble}. */
-    public String quorumTrouble() {
-        return manager().map(Manager::quorumTrouble).orElse("");
-    }
-
     @Override
     public Optional<Manager> manager() {
         return seating.manager();
@@ -192,6 +188,11 @@ public final class Membership implements SwarmPart, Closeable {
     @Override
     public byte[] secret(String name) throws IOException {
         return worker.secret(name);
+    }
+
+    /** Learns the managers' new addresses. Throws {@link io.dunlin.cluster.identity.Untrusted} if only hosts of another swarm answer there. */
+    public void findManagers(Collection<InetSocketAddress> addresses) throws IOException {
+        worker.findManagers(addresses);
     }
 
     /** Announces the host's new address. */

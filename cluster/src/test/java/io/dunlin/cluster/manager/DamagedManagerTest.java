@@ -140,7 +140,6 @@ class DamagedManagerTest {
     void oneOfTwoManagersComesBackAfterTheOtherForcesANewCluster() throws IOException {
         Membership again = resumeWithEmpty(joinManager("second", 2), "second", 2, "vote");
         assertThat(again.trouble()).contains("--force-new-cluster\" there", "node promote second");
-        await(() -> first.quorumTrouble().contains("2 of 2 managers are needed"));
 
         first.close();
         Membership alone = hosts.put(Memberships.resumeAlone(hosts.setup("host", 1), hosts.at(1)));
