@@ -173,6 +173,30 @@ class CniNamespaceTest {
     }
 
     @Test
+    void extendsThePreviousResultAndChecksTheInterfaceInTheKernel() throws IOException {
+        startNode(1, "h1.log", "networks: [{name: backend, subnets: [10.7.0.0/24, \"fd07::/64\"]}]");
+        startNode(2, "h2.log");
+        String previous = """
+                ,"prevResult":{"interfaces":[{"name":"net9"}],"ips":[{"address":"192.0.2.9/24","interface":0}],\
+                "routes":[{"dst":"198.51.100.0/24"}],"dns":{"search":["example"]}}""";
+
+        JsonNode web = call(1, "ADD", "web", previous, true);
+        assertThat(web.path("interfaces").findValuesAsText("name")).containsExactly("net9", "eth0");
+        assertThat(web.path("ips").findValuesAsText("interface")).containsExactly("0", "1", "1");
+        assertThat(web.at("/routes/0/dst").asText()).isEqualTo("198.51.100.0/24");
+        assertThat(web.at("/dns/search/0").asText()).isEqualTo("example");
+
+        assertThat(call(1, "CHECK", "web", "", true)).isEmpty();
+        lab.run("web", "ip", "link", "set", "eth0", "down").orFail();
+        assertThat(call(1, "CHECK", "web", "", false).path("msg").asText()).contains("is down");
+        lab.run("web", "ip", "-4", "address", "flush", "dev", "eth0").orFail();
+        assertThat(call(1, "CHECK", "web", "", false).path("msg").asText()).contains("does not have its address");
+
+        call(1, "GC", "web", ",\"cni.dev/valid-attachments\":null", true);
+        assertThat(lab.run("web", "ip", "link", "show", "eth0").status()).isNotZero();
+    }
+
+    @Test
     void aContainerInAnInternalNetworkGetsNoWayOut() throws IOException {
         startNode(1, "h1.log", "networks: [{name: control, internal: true}]");
         startNode(2, "h2.log");

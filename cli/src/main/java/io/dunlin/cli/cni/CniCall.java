@@ -6,6 +6,7 @@ import io.dunlin.lb.LegalName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,23 +86,32 @@ record CniCall(JsonNode request) {
         return gateway.asBoolean(true);
     }
 
-    /** Addresses that the runtime asks for, by the capability {@code ips}. */
+    /** Returns the addresses that the runtime requests: by the capability {@code ips}, or else by {@code IP} in {@code CNI_ARGS}. */
     List<String> addresses() {
-        return request.path("runtimeConfig")
-                .path("ips")
-                .valueStream()
-                .map(address -> address.asText().replaceFirst("/.*", ""))
-                .toList();
+        JsonNode capability = request.path("runtimeConfig").path("ips");
+        Stream<String> requested = capability.isEmpty()
+                ? Stream.of(arguments().getOrDefault("IP", "").split(",", -1)).filter(address -> !address.isEmpty())
+                : capability.valueStream().map(JsonNode::asText);
+        return requested.map(address -> address.replaceFirst("/.*", "")).toList();
     }
 
-    /** What the endpoint is called: as the pod, where the runtime tells that, and else by the container's number. */
-    String endpoint() throws CniException {
+    /** Returns the result of the plugins before this one in the list; a missing node if it is the first. */
+    JsonNode previousResult() {
+        return request.path("prevResult");
+    }
+
+    private Map<String, String> arguments() {
         var arguments = new HashMap<String, String>();
         for (String argument : request.path("CNI_ARGS").asText().split(";", -1)) {
             String[] parts = argument.split("=", 2);
             arguments.put(parts[0], parts.length == 2 ? parts[1] : "");
         }
-        String pod = pod(arguments);
+        return arguments;
+    }
+
+    /** What the endpoint is called: as the pod, where the runtime tells that, and else by the container's number. */
+    String endpoint() throws CniException {
+        String pod = pod(arguments());
         return LegalName.isLegal(pod)
                 ? pod
                 : container().substring(0, Math.min(SHORT_ID, container().length()));

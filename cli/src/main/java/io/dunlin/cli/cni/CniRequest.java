@@ -53,12 +53,11 @@ record CniRequest(CniAttachments attachments) implements Request {
         switch (call.command()) {
             case "ADD" -> {
                 Attached added = attachments.add(CniAttachment.of(call));
-                return CniResult.of(version, added.attachment(), added.spec(), added.network());
+                return CniResult.of(version, call.previousResult(), added.attachment(), added.spec(), added.network());
             }
             case "DEL" -> attachments.remove(call.configuration(), call.container(), call.device());
-            case "CHECK" -> {
-                var _ = attachments.check(call.configuration(), call.container(), call.device());
-            }
+            case "CHECK" ->
+                InterfaceCheck.require(attachments.check(call.configuration(), call.container(), call.device()));
             case "GC" -> attachments.collect(call.configuration(), valid(call));
             case "STATUS" -> {} // whoever answers is ready
             default ->
@@ -72,7 +71,7 @@ record CniRequest(CniAttachments attachments) implements Request {
     /** A list that is missing is no empty one: by that, all containers would lose their network. */
     private static List<Valid> valid(CniCall call) throws CniException {
         JsonNode valid = call.request().path("cni.dev/valid-attachments");
-        if (!valid.isArray()) {
+        if (!valid.isArray() && !valid.isNull()) { // libcni writes an empty list as null
             throw new CniException(
                     CniException.INVALID_CONFIGURATION,
                     "\"cni.dev/valid-attachments\" is missing: a list, which may be empty");

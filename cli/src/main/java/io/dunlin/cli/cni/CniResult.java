@@ -1,5 +1,6 @@
 package io.dunlin.cli.cni;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -15,10 +16,17 @@ final class CniResult {
 
     private CniResult() {}
 
-    /** @param spec with the addresses that it has got */
-    static ObjectNode of(String version, CniAttachment attachment, EndpointSpec spec, OverlayNetwork network) {
+    /**
+     * Appends the interface to the result of the earlier plugins.
+     *
+     * @param spec with the addresses that it has got
+     */
+    static ObjectNode of(
+            String version, JsonNode previous, CniAttachment attachment, EndpointSpec spec, OverlayNetwork network) {
         ObjectNode result = JsonNodeFactory.instance.objectNode().put("cniVersion", version);
-        ObjectNode device = result.putArray("interfaces").addObject();
+        ArrayNode interfaces = copy(previous, result, "interfaces");
+        int index = interfaces.size();
+        ObjectNode device = interfaces.addObject();
         device.put("name", attachment.device()).put("sandbox", attachment.namespace());
         // The device has none of its own. This is the one that others on the underlay see, and Podman insists on one.
         spec.addresses().stream()
@@ -28,14 +36,16 @@ final class CniResult {
         if (version.compareTo("1.1.0") >= 0) {
             device.put("mtu", network.mtu());
         }
-        ArrayNode addresses = result.putArray("ips");
-        ArrayNode routes = result.putArray("routes");
-        ArrayNode nameservers = result.putObject("dns").putArray("nameservers");
+        ArrayNode addresses = copy(previous, result, "ips");
+        ArrayNode routes = copy(previous, result, "routes");
+        ObjectNode dns = result.putObject("dns");
+        previous.path("dns").properties().forEach(entry -> dns.set(entry.getKey(), entry.getValue()));
+        ArrayNode nameservers = copy(previous.path("dns"), dns, "nameservers");
         for (IpAddress address : spec.addresses()) {
             Cidr subnet = network.spec().subnetOf(address).orElseThrow();
             String gateway = subnet.address(1).toString(); // where the node answers for names as well
             ObjectNode ip = addresses.addObject().put("address", address + "/" + subnet.prefix());
-            ip.put("gateway", gateway).put("interface", 0);
+            ip.put("gateway", gateway).put("interface", index);
             if (version.compareTo(LAST_WITH_IP_VERSIONS) <= 0) {
                 ip.put("version", address.isIpv4() ? "4" : "6");
             }
@@ -47,5 +57,11 @@ final class CniResult {
             nameservers.add(gateway);
         }
         return result;
+    }
+
+    private static ArrayNode copy(JsonNode from, ObjectNode to, String list) {
+        ArrayNode copy = to.putArray(list);
+        from.path(list).forEach(copy::add);
+        return copy;
     }
 }
