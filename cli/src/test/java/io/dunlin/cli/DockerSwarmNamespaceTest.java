@@ -75,7 +75,7 @@ class DockerSwarmNamespaceTest {
     private static void refusesPortsOfAMesh(DockerHost host) {
         host.overlay("network", "create", "--attachable", "meshed");
         host.docker("network", "create", "-d", "dunlin", "--ipam-driver", "dunlin", "--opt", "mesh", "meshed");
-        assertThat(host.run("docker", "run", "--network", "meshed", "--publish", "8080:80", "busybox", "true")
+        assertThat(host.run("docker", "run", "--network", "meshed", "--publish", "8080:80", "busybox", "echo")
                         .output())
                 .contains("overlay-node service create");
     }

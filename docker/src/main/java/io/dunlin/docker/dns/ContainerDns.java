@@ -129,9 +129,9 @@ public final class ContainerDns {
                 .findFirst()
                 .orElse("GATEWAY");
         String trouble = "container " + member.container()
-                + " cannot resolve names on other hosts, because its DNS proxy at "
+                + " cannot resolve names on other hosts: its DNS proxy at "
                 + DnsProxy.ADDRESS.getHostString() + ":" + DnsProxy.ADDRESS.getPort() + " did not start ("
-                + failure.get() + "): recreate the container with \"--dns " + gateway + "\", or with \"dns: " + gateway
+                + failure.get() + "). Recreate the container with \"--dns " + gateway + "\", or with \"dns: " + gateway
                 + "\" in its Compose file";
         synchronized (this) {
             if (sandboxes.containsKey(member.sandbox()) && !trouble.equals(troubles.put(member.sandbox(), trouble))) {
