@@ -3,6 +3,7 @@ package io.dunlin.cli;
 import io.dunlin.cli.control.ControlClient;
 import io.dunlin.cli.control.OutputReply;
 import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.cli.outcome.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -35,6 +36,7 @@ final class ServiceLogsCommand extends ServiceCommand.OfService {
     private boolean follows;
 
     private final Map<String, String> positions = new HashMap<>();
+    private boolean isIncomplete;
 
     @Override
     void check() {
@@ -52,9 +54,16 @@ final class ServiceLogsCommand extends ServiceCommand.OfService {
             own.forEach(line -> text.add(task.name() + "@" + task.node() + " | " + line));
             if (!task.position().isEmpty()) {
                 positions.put(task.id(), task.position());
+            } else if (!task.text().isEmpty() && !task.node().isEmpty()) {
+                isIncomplete = true; // Output always has a position, so this text is an error message.
             }
         }
         return new Answer(output, output.tasks(), text);
+    }
+
+    @Override
+    int exitCode() {
+        return isIncomplete && !follows ? ExitCode.FAILED : ExitCode.OK;
     }
 
     @Override

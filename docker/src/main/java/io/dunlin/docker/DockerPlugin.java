@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Has Docker's containers attached to a node's overlay networks: {@code docker network create -d dunlin --ipam-driver dunlin backend}. */
 public final class DockerPlugin implements AutoCloseable {
@@ -89,7 +90,8 @@ public final class DockerPlugin implements AutoCloseable {
      * its problem does. Thread-safe; does not block.
      */
     public List<String> troubles() {
-        return containers.troubles();
+        return Stream.concat(containers.troubles().stream(), tidying.trouble().stream())
+                .toList();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.dunlin.docker;
 
+import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.docker.engine.Engine;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,6 +27,7 @@ final class Tidying {
     private final Consumer<String> lines;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Set<String> unknown = Set.of(); // for the thread alone
+    private volatile Optional<String> trouble = Optional.empty();
 
     Tidying(
             DockerState state,
@@ -46,7 +48,6 @@ final class Tidying {
         Thread.ofVirtual().name("docker-tidying").start(() -> {
             try {
                 while (!closed.await(LOOK.toMillis(), TimeUnit.MILLISECONDS)) {
-                    returning.look();
                     look();
                 }
             } catch (InterruptedException e) {
@@ -55,10 +56,12 @@ final class Tidying {
         });
     }
 
-    /** Does nothing while the daemon is away. */
+    /** Runs once. Releases nothing while the daemon is unreachable. */
     void look() {
         var now = new HashSet<String>();
+        Optional<String> failure = Optional.empty();
         try {
+            returning.look();
             for (DockerNetwork network : state.networks()) {
                 Optional<Engine.Network> there = engine.network(network.id());
                 look(network, there.map(Engine.Network::attached).orElse(Map.of()), now);
@@ -67,10 +70,22 @@ final class Tidying {
                     lines.accept("network " + network.name() + " is gone from Docker");
                 }
             }
+        } catch (DaemonUnreachableException e) {
+            now.clear(); // A host need not run Docker at all times.
         } catch (IOException | RuntimeException e) {
             now.clear();
+            failure = Optional.of("cleanup of Docker's networks: " + (e instanceof IOException ? e.getMessage() : e));
         }
         unknown = now;
+        if (!failure.equals(trouble)) {
+            failure.ifPresent(lines);
+        }
+        trouble = failure;
+    }
+
+    /** Returns why the last run failed, if it did. */
+    Optional<String> trouble() {
+        return trouble;
     }
 
     private void look(DockerNetwork network, Map<String, Engine.Attached> there, Set<String> now) throws IOException {

@@ -140,6 +140,19 @@ class DockerAddressesTest {
     }
 
     @Test
+    void aFailingCleanupIsReportedButAStoppedDaemonIsNot() throws IOException {
+        daemon.answers.put("/networks/" + ID, "not JSON");
+        tidying.look();
+        tidying.look();
+        assertThat(tidying.trouble().orElseThrow()).startsWith("cleanup of Docker's networks: ");
+        assertThat(lines).containsOnlyOnce(tidying.trouble().orElseThrow());
+
+        daemon.close();
+        tidying.look();
+        assertThat(tidying.trouble()).isEmpty();
+    }
+
+    @Test
     void aNetworkThatIsNotInternalIsNoInternalOneOfDockers() {
         node.network(NetworkSpec.named("open").subnet("10.8.0.0/29"));
         state.put(new DockerNetwork("i1", "0.0.0.9", "open", false, true, false, 0));

@@ -1,18 +1,56 @@
 package io.dunlin.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.docker.dns.DockerForwarding;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** This is all that the node needs to know of the daemon's answers. */
 class EngineTest {
+    @Test
+    void aPullFailsByEitherOfTheTwoErrorFields(@TempDir Path run) throws IOException {
+        try (var daemon = new FakeDaemon(run)) {
+            daemon.answers.put("/new", "{\"status\":\"Pulling\"}{\"errorDetail\":{\"message\":\"no space left\"}}");
+            daemon.answers.put("/old", "{\"error\":\"denied\"}");
+            var client = new EngineClient(run.resolve("docker.sock"));
+
+            assertThatThrownBy(() -> client.pull("/new", Duration.ofSeconds(5))).hasMessage("no space left");
+            assertThatThrownBy(() -> client.pull("/old", Duration.ofSeconds(5))).hasMessage("denied");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "20.10.24, 192.0.2.53, null, false",
+        "20.10.24, 127.0.0.53, null, true",
+        "28.5.2, 192.0.2.53, [], true",
+        "28.5.2, 127.0.0.53, [\"10.0.0.1\"], false",
+        "dev, 192.0.2.53, null, true"
+    })
+    void knowsWhenDockerForwardsQueriesPastTheNode(
+            String version, String server, String dns, boolean bypasses, @TempDir Path run) throws IOException {
+        try (var daemon = new FakeDaemon(run)) {
+            daemon.answers.put("/version", "{\"Version\":\"" + version + "\"}");
+            daemon.answers.put("/containers/web/json", "{\"HostConfig\":{\"Dns\":" + dns + "}}");
+            Path resolvConf = Files.writeString(run.resolve("resolv.conf"), "nameserver " + server + "\n");
+            var engine = new Engine(new EngineClient(run.resolve("docker.sock")));
+
+            assertThat(new DockerForwarding(engine, resolvConf).bypassesNode("web"))
+                    .isEqualTo(bypasses);
+        }
+    }
+
     @Test
     void leavesOutTheShortIdAloneAndKeepsAnAliasThatTheIdBeginsWith(@TempDir Path run) throws IOException {
         try (var daemon = new FakeDaemon(run)) {

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** What tasks need of Docker's daemon or Podman's service (Docker Engine API). Any thread; blocks. */
 record TaskEngine(EngineClient client) {
@@ -32,9 +31,6 @@ record TaskEngine(EngineClient client) {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
     private static final double NANO = 1e9;
     private static final String NETWORK = "dunlin-";
-
-    /** Seconds since 1970, with nanoseconds. */
-    private static final Pattern POSITION = Pattern.compile("\\d+\\.\\d{9}");
 
     /**
      * A container of a task.
@@ -223,17 +219,14 @@ record TaskEngine(EngineClient client) {
     /**
      * Returns what a container has printed.
      *
-     * @param position the time behind the last line that is known, as the daemon has it; empty: the last lines
+     * @param position a {@link LogPosition} from an earlier call; empty: the last lines
      * @param lines how many, if there is no position
      * @param mostBytes of the text
      */
     TaskOutput output(String container, String position, int lines, int mostBytes) throws IOException {
-        if (!position.isEmpty() && !POSITION.matcher(position).matches()) {
-            throw new IOException("position " + position + ": it is none of a container");
-        }
-        String which = position.isEmpty() ? "&tail=" + Math.max(1, lines) : "&since=" + position;
-        byte[] frames = client.read("/containers/" + container + "/logs?stdout=1&stderr=1&timestamps=1" + which, SOON);
-        return ContainerOutput.read(frames, position, position.isEmpty() && lines == 0 ? 0 : mostBytes);
+        String log = "/containers/" + container + "/logs?stdout=1&stderr=1&timestamps=1&";
+        var output = new ContainerOutput(parameter -> client.open(log + parameter, SOON), mostBytes);
+        return position.isEmpty() ? output.last(lines) : output.after(LogPosition.parse(position));
     }
 
     /** Finds the container of a task. */

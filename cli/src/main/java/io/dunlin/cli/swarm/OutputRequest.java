@@ -19,6 +19,9 @@ record OutputRequest(Swarm swarm) implements Request {
     /** The most that an answer has of all tasks together: it is one line of JSON, of 8 MiB at most. */
     private static final int MOST_BYTES = 3 << 20;
 
+    /** Leaves space for an error message, however many tasks there are. */
+    private static final int MIN_LENGTH = 256;
+
     @Override
     public String name() {
         return "task-output";
@@ -51,6 +54,8 @@ record OutputRequest(Swarm swarm) implements Request {
         } catch (IOException | IllegalStateException e) {
             output = new TaskOutput("(" + e.getMessage() + ")\n", position);
         }
-        return new OutputReply.Output(task.id(), task.name(), task.node(), output.text(), output.position());
+        // The node was asked for at most that much, but the manager's memory must not depend on its answer.
+        String text = output.text().substring(0, Math.min(output.text().length(), Math.max(mostBytes, MIN_LENGTH)));
+        return new OutputReply.Output(task.id(), task.name(), task.node(), text, output.position());
     }
 }

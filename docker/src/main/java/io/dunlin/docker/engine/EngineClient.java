@@ -4,18 +4,12 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record EngineClient(Path socket) {
     private static final JsonMapper JSON = new JsonMapper();
     private static final int LONGEST_ANSWER = 8 << 20;
+    private static final int BUFFER_SIZE = 1 << 16;
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})[^\r\n]*\r\n");
     private static final String END_OF_HEAD = "\r\n\r\n";
     private static final int FIRST_ERROR = 400;
@@ -57,8 +52,10 @@ public record EngineClient(Path socket) {
      */
     public void pull(String path, Duration limit) throws IOException {
         JsonNode last = post(path, null, limit);
-        if (last.has("error")) {
-            throw new IOException(last.path("error").asText());
+        if (last.has("errorDetail") || last.has("error")) { // The second is deprecated since API 1.48.
+            throw new IOException(last.path("errorDetail")
+                    .path("message")
+                    .asText(last.path("error").asText("the pull failed")));
         }
     }
 
@@ -67,103 +64,69 @@ public record EngineClient(Path socket) {
         var _ = ask("DELETE", path, null, limit);
     }
 
-    /** Returns the answer to a question that is no JSON. */
-    public byte[] read(String path, Duration limit) throws IOException {
-        Reply reply = exchange("GET", path, null, limit);
-        if (reply.isRefusal()) {
-            throw refusal(reply, "GET " + path);
-        }
-        return reply.body;
-    }
-
-    private static final class Reply {
-        private final int code;
-        private final String status;
-        private final byte[] body;
-
-        Reply(int code, String status, byte[] body) {
-            this.code = code;
-            this.status = status;
-            this.body = body;
-        }
-
-        boolean isRefusal() {
-            return code >= FIRST_ERROR;
-        }
-
-        JsonNode json() throws IOException {
-            String text = new String(body, StandardCharsets.UTF_8);
-            return text.isBlank() ? JSON.createObjectNode() : lastOf(text);
-        }
+    /**
+     * Opens a response that is not JSON and may be of any length. The caller closes the stream.
+     *
+     * @param limit for the request and for reading all of the response
+     */
+    public InputStream open(String path, Duration limit) throws IOException {
+        return send("GET", path, null, limit);
     }
 
     private JsonNode ask(String method, String path, @Nullable ObjectNode body, Duration limit) throws IOException {
-        Reply reply = exchange(method, path, body, limit);
-        if (reply.isRefusal()) {
-            throw refusal(reply, method + " " + path);
+        try (InputStream response = send(method, path, body, limit)) {
+            return lastOf(text(response, method + " " + path));
         }
-        return reply.json();
     }
 
-    private static EngineException refusal(Reply reply, String asked) throws IOException {
-        return new EngineException(
-                reply.code, asked + ": " + reply.json().path("message").asText(reply.status));
+    private static String text(InputStream response, String request) throws IOException {
+        byte[] all = response.readNBytes(LONGEST_ANSWER + 1);
+        if (all.length > LONGEST_ANSWER) {
+            throw new IOException(request + ": the response is longer than " + LONGEST_ANSWER + " bytes");
+        }
+        return new String(all, StandardCharsets.UTF_8);
     }
 
-    private Reply exchange(String method, String path, @Nullable ObjectNode body, Duration limit) throws IOException {
+    /** Returns the body of a successful response. */
+    private InputStream send(String method, String path, @Nullable ObjectNode body, Duration limit) throws IOException {
         byte[] content = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
         String head =
                 method + " " + path + " HTTP/1.0\r\nHost: docker\r\nContent-Type: application/json\r\nContent-Length: "
                         + content.length + END_OF_HEAD;
-        try (var connection = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            var done = new CountDownLatch(1);
-            Thread.ofVirtual().start(() -> closeAfter(limit, connection, done));
-            try {
-                connection.connect(UnixDomainSocketAddress.of(socket));
-                write(connection, head.getBytes(StandardCharsets.US_ASCII));
-                write(connection, content);
-                return reply(read(connection));
-            } finally {
-                done.countDown();
-            }
-        } catch (IOException e) {
-            throw new IOException(
-                    "Docker's daemon does not answer at " + socket + ": "
-                            + (e.getMessage() == null ? "nothing within " + limit.toSeconds() + " s" : e.getMessage()),
-                    e);
-        }
-    }
-
-    private static void closeAfter(Duration limit, SocketChannel connection, CountDownLatch done) {
+        var connection = new Connection(socket, limit);
         try {
-            if (!done.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                connection.close();
+            connection.send(head.getBytes(StandardCharsets.US_ASCII), content);
+            var response = new BufferedInputStream(connection, BUFFER_SIZE);
+            Matcher status = STATUS.matcher(head(response));
+            if (!status.lookingAt()) {
+                throw connection.failed(new IOException("no HTTP"));
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (IOException e) {
-            // it is closed
+            int code = Integer.parseInt(status.group(1));
+            if (code >= FIRST_ERROR) {
+                String request = method + " " + path;
+                String message = lastOf(text(response, request))
+                        .path("message")
+                        .asText(status.group().strip());
+                throw new EngineException(code, request + ": " + message);
+            }
+            return response;
+        } catch (IOException | RuntimeException e) {
+            connection.close();
+            throw e;
         }
     }
 
-    private static void write(SocketChannel connection, byte[] bytes) throws IOException {
-        var left = ByteBuffer.wrap(bytes);
-        while (left.hasRemaining()) {
-            connection.write(left);
-        }
-    }
-
-    private static byte[] read(SocketChannel connection) throws IOException {
-        var all = new ByteArrayOutputStream();
-        var some = ByteBuffer.allocate(1 << 16);
-        while (connection.read(some) >= 0) {
-            all.write(some.array(), 0, some.position());
-            some.clear();
-            if (all.size() > LONGEST_ANSWER) {
-                throw new IOException("an answer of more than " + LONGEST_ANSWER + " bytes");
+    /** Reads the status line and the headers. Returns an empty string if they are incomplete. */
+    private static String head(InputStream response) throws IOException {
+        var head = new StringBuilder();
+        while (head.indexOf(END_OF_HEAD, head.length() - END_OF_HEAD.length()) < 0) {
+            int next = response.read();
+            if (next < 0 || head.length() == BUFFER_SIZE) {
+                return "";
             }
+            head.append((char) next);
         }
-        return all.toByteArray();
+        return head.toString();
     }
 
     /** An answer that comes little by little has several values: the last one says how it ended. */
@@ -175,18 +138,5 @@ public record EngineClient(Path socket) {
             }
         }
         return last;
-    }
-
-    private static Reply reply(byte[] all) throws IOException {
-        String text = new String(all, StandardCharsets.ISO_8859_1); // a character for each byte
-        Matcher status = STATUS.matcher(text);
-        int end = text.indexOf(END_OF_HEAD);
-        if (!status.lookingAt() || end < 0) {
-            throw new IOException("no HTTP");
-        }
-        return new Reply(
-                Integer.parseInt(status.group(1)),
-                status.group().strip(),
-                Arrays.copyOfRange(all, end + END_OF_HEAD.length(), all.length));
     }
 }

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.cli.containers;
+
+import org.jspecify.annotations.NullMarked;

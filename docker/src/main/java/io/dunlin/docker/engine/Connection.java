@@ -1,0 +1,81 @@
+package io.dunlin.docker.engine;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** One connection to Docker's daemon, which is closed when its time limit expires. Its exceptions name the daemon's socket. Not thread-safe. */
+final class Connection extends InputStream {
+    private final Path socket;
+    private final Duration limit;
+    private final SocketChannel channel;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    Connection(Path socket, Duration limit) throws IOException {
+        this.socket = socket;
+        this.limit = limit;
+        this.channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+        Thread.ofVirtual().start(this::closeAfterLimit);
+    }
+
+    private void closeAfterLimit() {
+        try {
+            if (!closed.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+                channel.close();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException e) {
+            // The channel is closed all the same, and its reader reports the timeout.
+        }
+    }
+
+    /** Connects, and sends the request. */
+    void send(byte[] head, byte[] body) throws IOException {
+        try {
+            channel.connect(UnixDomainSocketAddress.of(socket));
+            ByteBuffer request = ByteBuffer.allocate(head.length + body.length)
+                    .put(head)
+                    .put(body)
+                    .flip();
+            while (request.hasRemaining()) {
+                channel.write(request);
+            }
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public int read() throws IOException {
+        var one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+        try {
+            return channel.read(ByteBuffer.wrap(bytes, offset, length));
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    IOException failed(IOException cause) {
+        String reason = cause.getMessage() == null ? "nothing within " + limit.toSeconds() + " s" : cause.getMessage();
+        return new DaemonUnreachableException("Docker's daemon does not answer at " + socket + ": " + reason, cause);
+    }
+
+    @Override
+    public void close() throws IOException {
+        closed.countDown();
+        channel.close();
+    }
+}
