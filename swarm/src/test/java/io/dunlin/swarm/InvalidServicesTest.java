@@ -204,11 +204,11 @@ class InvalidServicesTest {
     }
 
     @Test
-    void theSpecificationsOfAllTasksHaveATotalLimit() throws IOException {
+    void theStateHasATotalLimit() throws IOException {
         TaskSpec large = TaskSpec.of("elsewhere", "x".repeat(100_000));
         create("a", large, Replicas.of(150));
 
-        assertRefused("all tasks", () -> create("b", large, Replicas.of(150)));
+        assertRefused("the maximum is 16777216", () -> create("b", large, Replicas.of(150)));
         swarm.updateTasks(null, "a", large, Replicas.of(10));
         create("b", large, Replicas.of(150));
     }
@@ -232,6 +232,7 @@ class InvalidServicesTest {
                 () -> swarm.createNetwork(network.subnet("fd00::/64").underlayMtu(1300)));
         assertRefused(
                 "underlay MTU", () -> swarm.createNetwork(network.encrypted().underlayMtu(626)));
+        assertRefused("a line break", () -> swarm.setLabels("m", Map.of("zone", "a\nb")));
         assertRefused("no key", () -> swarm.createNetwork(network.label("", "a")));
         assertRefused("label team", () -> swarm.createNetwork(network.label("team", "a\nb")));
 
@@ -296,7 +297,8 @@ class InvalidServicesTest {
         await(() -> keeper.troubles().toString().contains("a bug in the runner"));
 
         isRunnerBroken = false;
-        create("second", PROGRAM, Replicas.of(0)); // news spares the wait for the next periodic look
+        // A published port is news for every node, which spares the wait for the next periodic look.
+        swarm.createService(null, ServiceSpec.named("second"), PublishedPort.parse("8080:80"));
         awaitRunning("first", 1);
         await(() -> keeper.troubles().isEmpty());
         assertThat(log).filteredOn(line -> line.contains("a bug in the runner")).hasSize(1);

@@ -104,9 +104,16 @@ record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
     SwarmNetwork create(SwarmNetworkSpec spec) throws IOException {
         Agreement manager = part.requireManager();
         NetworkEntry entry = entry(spec);
-        checkMtu(entry, entry.subnets().stream().anyMatch(plan -> plan.subnet().family() == Family.IPV6));
+        checkMtu(entry, manager.read(state -> hasIpv6(state, entry)));
         Decisions.make(manager, new Command.CreateNetwork(entry));
         return manager.find(state -> state.network(entry.id()).map(each -> describe(state, each)));
+    }
+
+    /** A network without subnets gets one of each address family that the pools have. */
+    private static boolean hasIpv6(ClusterState state, NetworkEntry network) {
+        return network.subnets().isEmpty()
+                ? state.poolConfig().pools().stream().anyMatch(pool -> pool.range().family() == Family.IPV6)
+                : network.subnets().stream().anyMatch(plan -> plan.subnet().family() == Family.IPV6);
     }
 
     /** Refuses an underlay MTU with which no node could join the network. */

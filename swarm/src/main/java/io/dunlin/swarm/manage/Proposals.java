@@ -7,7 +7,6 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.PublishedPort;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.tasks.ServiceTasks;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +18,6 @@ import java.util.stream.Collectors;
  * it during replay instead would change the meaning of logs that earlier releases wrote.
  */
 final class Proposals {
-    /** Each manager holds a copy of the specification for every task, so the sum over all services has to fit its default heap. In characters. */
-    private static final long MAX_TASK_TEXT = 24 << 20;
-
     private Proposals() {}
 
     /** Returns why a command does not survive being written to the log and read again. */
@@ -38,6 +34,10 @@ final class Proposals {
 
     /** Returns why a command must not be proposed in this state. */
     static Optional<String> violation(ClusterState state, Command command) {
+        return content(state, command).or(() -> StateSize.violation(state, command));
+    }
+
+    private static Optional<String> content(ClusterState state, Command command) {
         return switch (command) {
             case Command.CreateService create -> service(state, create.service());
             case Command.UpdateService update ->
@@ -64,30 +64,7 @@ final class Proposals {
         boolean hasSamePorts = state.service(service.id())
                 .filter(before -> before.ports().equals(service.ports()))
                 .isPresent();
-        return taskText(state, service).or(() -> hasSamePorts ? Optional.empty() : ports(state, service));
-    }
-
-    /** A change that does not grow the total is always accepted, so that a swarm above the limit can shrink. */
-    private static Optional<String> taskText(ClusterState state, ServiceEntry service) {
-        int nodes = state.nodes().size();
-        long before =
-                state.service(service.id()).map(each -> taskText(each, nodes)).orElse(0L);
-        long growth = taskText(service, nodes) - before;
-        if (growth <= 0) {
-            return Optional.empty();
-        }
-        long total = growth
-                + state.services().stream()
-                        .mapToLong(each -> taskText(each, nodes))
-                        .sum();
-        return total <= MAX_TASK_TEXT
-                ? Optional.empty()
-                : Optional.of("the specifications of all tasks would have " + total + " characters: the maximum is "
-                        + MAX_TASK_TEXT + ". Pass large settings to tasks in files or secrets");
-    }
-
-    private static long taskText(ServiceEntry service, int nodes) {
-        return service.settings().getOrDefault(ServiceEntry.RUN, "").length() * ServiceTasks.count(service, nodes);
+        return hasSamePorts ? Optional.empty() : ports(state, service);
     }
 
     /** Finds the ports that the managers would accept and every node would fail to open. */

@@ -1,0 +1,77 @@
+package io.dunlin.swarm.manage;
+
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.tasks.ServiceTasks;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Bounds the total of everything in the cluster state whose size users choose: the settings of services, the copy of its specification that each task
+ * holds, and labels. Secrets have a total of their own. A change that does not increase the total is always accepted, so that a swarm above the limit
+ * can shrink.
+ */
+final class StateSize {
+    /** A manager with the default heap can snapshot, back up and reload this much. */
+    static final long MAX_BYTES = 16 << 20;
+
+    /** Roughly the identifiers and the status of one task, or the lengths of one setting. */
+    private static final int TASK_OVERHEAD = 150;
+
+    private static final int SETTING_OVERHEAD = 8;
+
+    private StateSize() {}
+
+    /** Returns why a command would make the state too large. */
+    static Optional<String> violation(ClusterState state, Command command) {
+        long growth = growth(state, command);
+        long total = growth <= 0 ? 0 : growth + total(state);
+        return total <= MAX_BYTES
+                ? Optional.empty()
+                : Optional.of("the swarm's services, tasks and labels would take " + total + " bytes: the maximum is "
+                        + MAX_BYTES + ". Every task has a copy of its command and variables: pass large settings"
+                        + " in files or secrets, or remove services");
+    }
+
+    private static long growth(ClusterState state, Command command) {
+        return switch (command) {
+            case Command.CreateService create -> size(state, create.service());
+            case Command.UpdateService update ->
+                state.service(update.service())
+                        .map(before -> size(state, before.settings(update.settings())) - size(state, before))
+                        .orElse(0L);
+            case Command.CreateNetwork create -> size(create.network().labels());
+            case Command.SetNode set ->
+                size(set.labels())
+                        - state.node(set.node()).map(node -> size(node.labels())).orElse(0L);
+            default -> 0;
+        };
+    }
+
+    private static long total(ClusterState state) {
+        return state.services().stream().mapToLong(each -> size(state, each)).sum()
+                + state.networks().stream().mapToLong(each -> size(each.labels())).sum()
+                + state.nodes().stream().mapToLong(each -> size(each.labels())).sum();
+    }
+
+    /** The specification counts twice from the start, once for the copy that a rollback needs: otherwise an update that shrinks it could be refused. */
+    private static long size(ClusterState state, ServiceEntry service) {
+        Map<String, String> settings = service.settings();
+        long run = size(settings.getOrDefault(ServiceEntry.RUN, ""));
+        long before = size(settings.getOrDefault(ServiceEntry.BEFORE, ""));
+        long tasks = ServiceTasks.count(service, state.nodes().size());
+        return size(settings) + Math.max(0, run - before) + tasks * (run + TASK_OVERHEAD);
+    }
+
+    private static long size(Map<String, String> texts) {
+        return texts.entrySet().stream()
+                .mapToLong(each -> size(each.getKey()) + size(each.getValue()) + SETTING_OVERHEAD)
+                .sum();
+    }
+
+    private static long size(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length;
+    }
+}
