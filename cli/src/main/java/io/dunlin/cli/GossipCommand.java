@@ -1,5 +1,6 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.address.TypedAddress;
 import io.dunlin.cli.gossip.GossipAgent;
 import io.dunlin.cli.log.LogFormat;
 import io.dunlin.cli.log.LogLevel;
@@ -124,13 +125,17 @@ final class GossipCommand implements Callable<Integer> {
     private GossipConfig config() {
         try {
             GossipConfig config = GossipConfig.named(name)
-                    .listen(bind)
-                    .join(join.toArray(String[]::new))
+                    .listen(TypedAddress.parse(bind, GossipConfig.DEFAULT_PORT).toString())
+                    .seeds(join.stream()
+                            .map(seed -> TypedAddress.parse(seed, GossipConfig.DEFAULT_PORT))
+                            .toList())
                     .meta(Bytes.utf8(meta))
                     .compression(!noCompression)
                     .protocol(protocol);
             return alike.applyTo(
-                    advertise == null ? config : config.advertise(advertise),
+                    advertise == null
+                            ? config
+                            : config.advertise(TypedAddress.parse(advertise, 0).toString()),
                     warning -> spec.commandLine().getErr().println(PrintableText.of(warning)));
         } catch (IllegalArgumentException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);

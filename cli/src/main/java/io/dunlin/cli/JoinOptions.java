@@ -1,5 +1,6 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.address.TypedAddress;
 import io.dunlin.cli.config.InterfaceAddress;
 import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.cli.outcome.OneLine;
@@ -55,7 +56,10 @@ final class JoinOptions {
      */
     GossipConfig config(String node, Consumer<String> notes) {
         try {
-            GossipConfig joining = GossipConfig.named(node).join(members.toArray(String[]::new));
+            GossipConfig joining = GossipConfig.named(node)
+                    .seeds(members.stream()
+                            .map(member -> TypedAddress.parse(member, GossipConfig.DEFAULT_PORT))
+                            .toList());
             IpAddress own = own(joining.seeds().getFirst());
             String listen = new HostPort(own.toString(), GossipConfig.DEFAULT_PORT).toString();
             return gossip.applyTo(joining.listen(listen), notes);

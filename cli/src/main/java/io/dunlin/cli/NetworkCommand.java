@@ -5,6 +5,7 @@ import io.dunlin.cli.control.ControlClient;
 import io.dunlin.cli.control.NetworkJson;
 import io.dunlin.cli.control.NetworksReply;
 import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.cli.outcome.OneLine;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.Vni;
@@ -198,7 +199,17 @@ final class NetworkCommand extends CommandGroup {
                     NetworksReply.class,
                     () -> say("the node is still making it: it asks the cluster for a network of that name (Ctrl-C ends"
                             + " this command and not what the node does)"));
+            warn(node, made);
             return new Answer(made, made.lines());
+        }
+
+        private void warn(ControlClient node, NetworksReply made) {
+            try {
+                UnderlayWarnings underlay = UnderlayWarnings.of(node.status());
+                made.networks().forEach(each -> underlay.about(each).forEach(this::say));
+            } catch (IOException | BadInput | IllegalArgumentException e) { // the network has been created all the same
+                say("warning: cannot compare the network with the underlay: " + OneLine.of(e));
+            }
         }
     }
 

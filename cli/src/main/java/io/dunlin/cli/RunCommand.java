@@ -1,9 +1,12 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.config.DeadEnds;
 import io.dunlin.cli.config.ListenAddress;
+import io.dunlin.cli.config.ListenerCheck;
 import io.dunlin.cli.config.NamesReader;
 import io.dunlin.cli.config.NodeFile;
 import io.dunlin.cli.config.NodePlan;
+import io.dunlin.cli.config.StatePaths;
 import io.dunlin.cli.control.ControlPath;
 import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.cli.outcome.ExitCode;
@@ -18,6 +21,7 @@ import io.dunlin.node.NamesConfig;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -165,15 +169,8 @@ final class RunCommand implements Callable<Integer> {
         if (config == null && (check || watch)) {
             throw new BadInput((check ? "--check" : "--watch") + " looks at a file: name it with --config");
         }
-        if (check && isCommentAlone()) {
-            out.println(config + ": nothing but comments: the node waits for a swarm");
-            return ExitCode.OK;
-        }
         if (check) {
-            NodePlan plan = plan(_ -> SOME_ADDRESS);
-            ControlPath.checked(control(plan));
-            plan.notes().forEach(this::note);
-            out.println(config + ": node " + plan.node().name() + " is well described");
+            out.println(config + ": " + check());
             return ExitCode.OK;
         }
         log.apply();
@@ -181,13 +178,15 @@ final class RunCommand implements Callable<Integer> {
         Consumer<String> steps = log.steps(out, InstantSource.system()).andThen(supervisor::status);
         Optional<NodePlan> plan = file(steps).map(Supplier::get);
         plan.ifPresent(each -> each.notes().forEach(this::note));
+        plan.ifPresent(each -> DeadEnds.ofFile(each).forEach(line -> note("warning: " + line)));
+        checkOptions(plan);
         HostProcess host = host(plan, steps);
         WatchPorts ports = watchPorts(plan);
         FileWatch changes = watch && config != null ? new FileWatch(config) : null;
         var stopped = new CountDownLatch(1);
         // A signal runs this, also while the node waits for something; the JVM then ends with 128 + the signal's
         // number.
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+        var onSignal = new Thread(() -> {
             supervisor.stopping();
             try {
                 host.close();
@@ -196,7 +195,8 @@ final class RunCommand implements Callable<Integer> {
                 spec.commandLine().getErr().println(OneLine.of(e));
             }
             stopped.countDown();
-        }));
+        });
+        Runtime.getRuntime().addShutdownHook(onSignal);
         try {
             host.open(ports);
             Optional<LastingNode> node = host.start(plan);
@@ -214,18 +214,72 @@ final class RunCommand implements Callable<Integer> {
             } else {
                 supervisor.ready(); // to be asked into a swarm
             }
-        } catch (BadInput e) {
-            host.close();
+        } catch (Exception e) {
+            abandon(host, onSignal, changes);
             throw e;
         }
         stopped.await();
         return ExitCode.OK;
     }
 
+    /** Cleans up after a failed start before the caller prints the reason, so that the reason is the last line of the output. */
+    private void abandon(HostProcess host, Thread onSignal, @Nullable FileWatch changes) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(onSignal);
+        } catch (IllegalStateException _) {
+            return; // a signal has ended the start, and the hook is cleaning up
+        }
+        try {
+            if (changes != null) {
+                changes.close();
+            }
+            host.close();
+        } catch (IOException | RuntimeException e) {
+            note("cannot clean up after the failed start: " + OneLine.of(e));
+        }
+    }
+
+    /** Makes the checks of a start without changing anything, and returns the verdict. Addresses, ports and namespaces may still appear by then. */
+    private String check() {
+        Optional<NodePlan> plan = file(_ -> {}).map(_ -> plan(_ -> SOME_ADDRESS));
+        checkOptions(plan);
+        Path control = ControlPath.checked(
+                plan.map(RunCommand::control).orElseGet(() -> ControlPath.of(name(), System.getenv())));
+        plan.ifPresent(each -> {
+            StatePaths.check(each, control);
+            DeadEnds.ofFile(each).stream().findFirst().ifPresent(line -> {
+                throw new BadInput(line);
+            });
+            each.notes().forEach(this::note);
+        });
+        return plan.map(each -> "node " + each.node().name() + " is well described")
+                .orElse("nothing but comments: the node waits for a swarm");
+    }
+
+    /** Checks the options that would otherwise be read only once the node has started, or has joined a swarm. */
+    private void checkOptions(Optional<NodePlan> plan) {
+        try {
+            var _ = UpstreamConfig.of(List.of())
+                    .servers(dns.stream().map(NamesReader::server).toList());
+        } catch (IllegalArgumentException e) {
+            throw new BadInput("--dns: " + e.getMessage(), e);
+        }
+        if (state != null && Files.exists(state) && !Files.isDirectory(state)) {
+            throw new BadInput("--state " + state + " is not a directory");
+        }
+        ListenerCheck.check(metrics(plan), ui(plan), plan);
+    }
+
     private WatchPorts watchPorts(Optional<NodePlan> plan) {
-        return new WatchPorts(
-                address("--metrics", metrics).or(() -> plan.flatMap(NodePlan::metrics)),
-                address("--ui", ui).or(() -> plan.flatMap(NodePlan::ui)));
+        return new WatchPorts(metrics(plan), ui(plan));
+    }
+
+    private Optional<HostPort> metrics(Optional<NodePlan> plan) {
+        return address("--metrics", metrics).or(() -> plan.flatMap(NodePlan::metrics));
+    }
+
+    private Optional<HostPort> ui(Optional<NodePlan> plan) {
+        return address("--ui", ui).or(() -> plan.flatMap(NodePlan::ui));
     }
 
     private static Optional<HostPort> address(String flag, @Nullable String text) {

@@ -1,5 +1,6 @@
 package io.dunlin.cli.config;
 
+import io.dunlin.cli.address.TypedAddress;
 import io.dunlin.cli.gossip.KeyFile;
 import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.gossip.GossipConfig;
@@ -31,12 +32,12 @@ final class GossipReader {
                 "compression");
         var listen = from.optional("listen", "192.168.39.1:7946", GossipReader::listenAddress)
                 .orElseGet(() -> new HostPort(dataPath.toString(), GossipConfig.DEFAULT_PORT));
-        var advertise = from.optional("advertise", "203.0.113.1:7946", text -> HostPort.parse(text, 0));
+        var advertise = from.optional("advertise", "203.0.113.1:7946", text -> TypedAddress.parse(text, 0));
         if (advertise.isEmpty() && UNSPECIFIED.contains(listen.host())) {
             throw new BadInput(from.place() + "it listens on all addresses (" + listen
                     + "): give the one others reach it by as \"advertise\" (like advertise: " + dataPath + ")");
         }
-        var join = from.each("join", "192.168.39.2:7946", text -> HostPort.parse(text, GossipConfig.DEFAULT_PORT));
+        var join = from.each("join", "192.168.39.2:7946", text -> TypedAddress.parse(text, GossipConfig.DEFAULT_PORT));
         var keys = from.optional("keyFile", "/etc/dunlin/cluster.keys", file -> KeyFile.read(files.secret(file)));
         var profile = from.optional("profile", "lan", GossipReader::profile).orElseGet(Profile::lan);
         String label = from.optional("label", "production", Function.identity()).orElse("");
@@ -59,7 +60,7 @@ final class GossipReader {
     }
 
     private static HostPort listenAddress(String text) {
-        return HostPort.parse(text, GossipConfig.DEFAULT_PORT);
+        return TypedAddress.parse(text, GossipConfig.DEFAULT_PORT);
     }
 
     private static Profile profile(String text) {

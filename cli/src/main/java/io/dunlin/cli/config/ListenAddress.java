@@ -1,5 +1,6 @@
 package io.dunlin.cli.config;
 
+import io.dunlin.cli.address.TypedAddress;
 import io.dunlin.gossip.transport.HostPort;
 import java.net.InetAddress;
 
@@ -16,9 +17,11 @@ public final class ListenAddress {
         if (text.matches("\\d{1,5}")) {
             return new HostPort(InetAddress.getLoopbackAddress().getHostAddress(), Integer.parseInt(text));
         }
-        var address = HostPort.parse(text, 0);
-        if (address.port() == 0 && !text.endsWith(":0")) {
-            throw new IllegalArgumentException("\"" + text + "\": the port is missing, as in 127.0.0.1:9464");
+        var address = TypedAddress.parse(text, 0);
+        boolean isIpv6 = address.host().contains(":");
+        if (address.port() == 0 && !text.endsWith(isIpv6 ? "]:0" : ":0")) {
+            throw new IllegalArgumentException(
+                    "\"" + text + "\": the port is missing, as in " + (isIpv6 ? "[::1]:9464" : "127.0.0.1:9464"));
         }
         return address;
     }

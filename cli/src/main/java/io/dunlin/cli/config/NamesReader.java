@@ -1,5 +1,6 @@
 package io.dunlin.cli.config;
 
+import io.dunlin.cli.address.TypedAddress;
 import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
@@ -63,7 +64,7 @@ public final class NamesReader {
      * @throws IllegalArgumentException if it is none
      */
     public static InetSocketAddress server(String text) {
-        HostPort server = HostPort.parse(text, DNS_PORT);
+        HostPort server = TypedAddress.parse(text, DNS_PORT);
         if (server.port() == 0) {
             throw new IllegalArgumentException("\"" + text + "\": port 0: allowed are 1 to 65535");
         }

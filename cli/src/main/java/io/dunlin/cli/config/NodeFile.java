@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class NodeFile {
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** A century. Longer times overflow where they are counted in nanoseconds. */
-    private static final Duration MAX_DURATION = Duration.ofDays(36_500);
+    /** 250 years. The rotation counts in nanoseconds, which overflow after 292. */
+    private static final Duration MAX_KEY_INTERVAL = Duration.ofDays(91_250);
 
     private final String file;
     private final Function<String, IpAddress> interfaces;
@@ -88,7 +88,7 @@ public final class NodeFile {
 
     private static NodePlan parse(String file, String text, Function<String, IpAddress> interfaces) {
         var plan = new NodeFile(file, interfaces).node(YamlReader.read(file, text));
-        PlanCheck.check(plan);
+        PlanCheck.checkFile(plan);
         return plan;
     }
 
@@ -225,6 +225,10 @@ public final class NodeFile {
         }
         Duration every = from.optional("every", "12h", NodeFile::duration)
                 .orElse(KeysConfig.DEFAULT.rotation().interval());
+        if (every.compareTo(MAX_KEY_INTERVAL) > 0) {
+            throw new BadInput(
+                    from.place() + "\"every\" is too long: the maximum is " + MAX_KEY_INTERVAL.toHours() + "h");
+        }
         var ringFile = from.optional("ringFile", "/var/lib/dunlin/ring", files::kept);
         return valid(from.place(), () -> {
             KeysConfig keys = KeysConfig.DEFAULT.every(every);
@@ -239,12 +243,7 @@ public final class NodeFile {
      */
     public static Duration duration(String text) {
         try {
-            Duration time = Duration.parse("PT" + text);
-            if (time.compareTo(MAX_DURATION) > 0 || time.compareTo(MAX_DURATION.negated()) < 0) {
-                throw new IllegalArgumentException(
-                        "\"" + text + "\" is out of range: the maximum is " + MAX_DURATION.toHours() + "h");
-            }
-            return time;
+            return Duration.parse("PT" + text);
         } catch (DateTimeParseException e) {
             throw new IllegalArgumentException(
                     "\"" + text + "\" is no time: allowed are hours, minutes and seconds like 12h or 1h30m", e);

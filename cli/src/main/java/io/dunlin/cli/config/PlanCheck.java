@@ -8,10 +8,12 @@ import io.dunlin.vxlan.InnerMtu;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 public final class PlanCheck {
     /** RFC 8200 section 5. */
     private static final int IPV6_MINIMUM_MTU = 1280;
+
+    /** The largest IP packet, and so the largest MTU that a node takes from an interface. */
+    private static final int MAXIMUM_MTU = 65_535;
+
+    /** What Linux takes for the name of a TUN device; it would read "%" as a template. */
+    private static final Pattern DEVICE = Pattern.compile("[!-~&&[^/:%]]{1,15}");
 
     private final NodePlan plan;
     private final Map<String, String> devices = new HashMap<>();
@@ -38,7 +46,28 @@ public final class PlanCheck {
         new PlanCheck(plan).check();
     }
 
+    /**
+     * Refuses the same in a node's file, and what only a file can get wrong. A command that asks a portable node for a device is refused by the node.
+     *
+     * @throws BadInput with the first thing that is wrong
+     */
+    static void checkFile(NodePlan plan) {
+        var check = new PlanCheck(plan);
+        check.check();
+        if (check.isPortable()) {
+            plan.networks().stream()
+                    .flatMap(network -> network.endpoints().stream())
+                    .findFirst()
+                    .ifPresent(endpoint -> {
+                        throw new BadInput(
+                                endpoint.place() + "endpoint \"" + endpoint.name()
+                                        + "\" needs a TUN device, which a node with \"socket: portable\" cannot make: remove one of the two");
+                    });
+        }
+    }
+
     private void check() {
+        node();
         associations();
         var names = new HashMap<String, String>();
         var vnis = new HashMap<Integer, String>();
@@ -81,6 +110,26 @@ public final class PlanCheck {
         }
     }
 
+    private void node() {
+        if (!isOneHost(dataPath()) || dataPath().equals(IpAddress.ofIpv4(-1))) {
+            throw new BadInput(plan.place() + "data-path address " + dataPath()
+                    + " is not the address of one host: give one of this host's, or the name of an interface");
+        }
+        if (isPortable() && plan.node().workers() > 1) {
+            throw new BadInput(plan.place() + "a portable socket has one worker, not "
+                    + plan.node().workers() + ": remove \"workers\" or \"socket\"");
+        }
+    }
+
+    private boolean isPortable() {
+        return plan.node().socket() == NodeConfig.SocketKind.PORTABLE;
+    }
+
+    private static boolean isOneHost(IpAddress address) {
+        InetAddress host = address.toInetAddress();
+        return !host.isAnyLocalAddress() && !host.isMulticastAddress();
+    }
+
     private void associations() {
         for (var each : plan.associations().outbound()) {
             IpAddress peer = each.vtep();
@@ -104,10 +153,9 @@ public final class PlanCheck {
     }
 
     private void mtu(NodePlan.Network network) {
-        int underlay = plan.node().underlayMtu();
-        if (underlay == 0) {
-            return; // the node asks the interface, and checks then
-        }
+        // Without a number the node asks the interface, and checks again then.
+        int underlay =
+                plan.node().underlayMtu() == 0 ? MAXIMUM_MTU : plan.node().underlayMtu();
         var spec = network.spec();
         int overhead = InnerMtu.overhead(underlay, dataPath().isIpv4(), spec.isEncrypted());
         if (spec.mtu() > underlay - overhead) {
@@ -150,6 +198,7 @@ public final class PlanCheck {
                     network, endpoint.place(), "endpoint", name, endpoint.spec().addresses(), addresses);
             device(endpoint);
             routes(endpoint);
+            tun(endpoint);
         }
         for (var remote : network.remotes()) {
             String name = remote.spec().name();
@@ -249,6 +298,23 @@ public final class PlanCheck {
         }
     }
 
+    private void tun(NodePlan.Endpoint endpoint) {
+        EndpointSpec spec = endpoint.spec();
+        if (spec.place() instanceof EndpointSpec.Place.InMemory) {
+            return;
+        }
+        String whose = endpoint.place() + "endpoint \"" + spec.name() + "\"";
+        if (!DEVICE.matcher(spec.device()).matches()) {
+            throw new BadInput(whose + ": device name \"" + spec.device()
+                    + "\" must be 1 to 15 printable ASCII characters, without space, \"/\", \":\" and \"%\"");
+        }
+        if (spec.place() instanceof EndpointSpec.Place.OwnNamespace && Boolean.TRUE.equals(endpoint.gateway())) {
+            throw new BadInput(
+                    whose + " is in the network namespace of the node, whose own packets would come back to it:"
+                            + " remove its \"gateway\", or give it a \"namespace\"");
+        }
+    }
+
     private static void routes(NodePlan.Endpoint endpoint) {
         for (Cidr route : endpoint.spec().routes()) {
             boolean ipv4 = route.base().isIpv4();
@@ -266,6 +332,9 @@ public final class PlanCheck {
         IpAddress own = dataPath();
         if (vtep == null) {
             throw new BadInput(remote.place() + "\"vtep\" is missing (like vtep: 192.168.39.2)");
+        }
+        if (!isOneHost(vtep)) {
+            throw new BadInput(remote.place() + "VTEP " + vtep + " is not the address of one host");
         }
         if (vtep.equals(own)) {
             throw new BadInput(

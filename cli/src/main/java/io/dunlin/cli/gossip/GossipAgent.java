@@ -1,5 +1,6 @@
 package io.dunlin.cli.gossip;
 
+import io.dunlin.cli.address.TypedAddress;
 import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.cli.outcome.OneLine;
 import io.dunlin.gossip.Gossip;
@@ -164,7 +165,7 @@ public final class GossipAgent {
                 case "meta" -> gossip.updateMeta(Bytes.utf8(rest));
                 case "join" ->
                     join(List.of(rest.split(" +", -1)).stream()
-                            .map(seed -> HostPort.parse(seed, GossipConfig.DEFAULT_PORT))
+                            .map(seed -> TypedAddress.parse(seed, GossipConfig.DEFAULT_PORT))
                             .toList());
                 case "keyring" -> keyring(rest);
                 case "stats" -> tellStats();

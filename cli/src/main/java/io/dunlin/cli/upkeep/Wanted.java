@@ -1,5 +1,6 @@
 package io.dunlin.cli.upkeep;
 
+import io.dunlin.cli.config.DeadEnds;
 import io.dunlin.cli.config.NodePlan;
 import io.dunlin.cli.config.PlanCheck;
 import io.dunlin.cli.outcome.BadInput;
@@ -328,7 +329,13 @@ public record Wanted(NodePlan plan) {
     /** Checks a change that a command asks for. A refusal does not tell the person who typed the command that it was one. */
     private Wanted asked(List<NodePlan.Network> networks) {
         try {
-            return checked(networks);
+            Wanted after = checked(networks);
+            var deadEnds = new ArrayList<>(DeadEnds.ofNetworks(after.plan()));
+            deadEnds.removeAll(DeadEnds.ofNetworks(plan)); // those of the file are not this command's fault
+            if (!deadEnds.isEmpty()) {
+                throw new BadInput(deadEnds.getFirst());
+            }
+            return after;
         } catch (BadInput e) {
             throw toCommand(e);
         }

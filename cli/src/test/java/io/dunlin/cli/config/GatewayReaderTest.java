@@ -18,7 +18,7 @@ class GatewayReaderTest {
     }
 
     private static EndpointOptions options(String ofNetwork, String ofEndpoint) {
-        NodePlan.Network network = network(ofNetwork + "endpoints: [{name: web.1" + ofEndpoint + "}]");
+        NodePlan.Network network = network(ofNetwork + "endpoints: [{name: web.1, pid: 1234" + ofEndpoint + "}]");
         return network.options(network.endpoints().getFirst());
     }
 

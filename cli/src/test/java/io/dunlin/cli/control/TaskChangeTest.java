@@ -61,7 +61,7 @@ class TaskChangeTest {
             'image':'a','environment':{'A':'hunter2'} | "environment": allowed is a list
             'image':'a','environment':'A=hunter2'     | "environment": allowed is a list
             'image':'a','cpus':'Infinity'             | "Infinity" processors
-            'image':'a','pause':'2562047788015215h'   | out of range
+            'image':'a','stopGrace':'9999999999999h'  | grace period must be between
             'image':'a','memory':'64X'                | memory "64X": allowed is
             'image':'a','cpus':'two'                  | "two" processors: allowed is
             'image':'a','restart':'always'            | restart condition "always": allowed are

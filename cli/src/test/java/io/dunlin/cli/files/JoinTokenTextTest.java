@@ -34,7 +34,8 @@ class JoinTokenTextTest {
                 "\"" + TOKEN + "\"\n",
                 "TOKEN='" + TOKEN + "'\n",
                 "# before: " + OTHER + "\n" + TOKEN + "\n",
-                "To add a worker to this swarm, run the following command:\n\n    overlay-node swarm join --token " + TOKEN + " 192.0.2.1:2377\n")) {
+                "To add a worker to this swarm, run the following command:\n\n    overlay-node swarm join --token "
+                        + TOKEN + " 192.0.2.1:2377\n")) {
             assertThat(read(text, charset)).isEqualTo(TOKEN);
             assertThat(read("\uFEFF" + text, charset)).isEqualTo(TOKEN);
         }

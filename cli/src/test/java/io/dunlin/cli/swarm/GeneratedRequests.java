@@ -16,23 +16,107 @@ final class GeneratedRequests {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     private static final List<String> ODD_TEXT = List.of(
-            "\n", "\r", "\0", "\t", "\033[2J", "\u007f", "\u0085", "\u2028", "\u202e", "\ud800", "\udc00", "\uD83D\uDE00",
-            " ", "=", "==", ",", ";", ":", "\"", "\\", "%s", "../", "\u0130", "x".repeat(300), " ".repeat(9000));
+            "\n",
+            "\r",
+            "\0",
+            "\t",
+            "\033[2J",
+            "\u007f",
+            "\u0085",
+            "\u2028",
+            "\u202e",
+            "\ud800",
+            "\udc00",
+            "\uD83D\uDE00",
+            " ",
+            "=",
+            "==",
+            ",",
+            ";",
+            ":",
+            "\"",
+            "\\",
+            "%s",
+            "../",
+            "\u0130",
+            "x".repeat(300),
+            " ".repeat(9000));
     private static final List<String> ODD_NUMBERS = List.of(
-            "0", "-1", "1", "150", "576", "1280", "65535", "65536", "16777215", "2147483647", "-2147483648",
-            "2147483648", "9223372036854775807", "1e400", "0.5", "\"1\"", "null", "[]", "true");
+            "0",
+            "-1",
+            "1",
+            "150",
+            "576",
+            "1280",
+            "65535",
+            "65536",
+            "16777215",
+            "2147483647",
+            "-2147483648",
+            "2147483648",
+            "9223372036854775807",
+            "1e400",
+            "0.5",
+            "\"1\"",
+            "null",
+            "[]",
+            "true");
     private static final List<String> ODD_AMOUNTS = List.of(
-            "", "0", "-0", "-1", "0.0001", "1e-400", "1e18", "1e400", "Infinity", "NaN", "0x1p3", "100000", "255t",
-            "9223372036854775807", "99999999999999999999t");
+            "",
+            "0",
+            "-0",
+            "-1",
+            "0.0001",
+            "1e-400",
+            "1e18",
+            "1e400",
+            "Infinity",
+            "NaN",
+            "0x1p3",
+            "100000",
+            "255t",
+            "9223372036854775807",
+            "99999999999999999999t");
     private static final List<String> ODD_TIMES = List.of(
-            "", "0s", "-1s", "0.000000001s", "24h", "8760h", "8761h", "876000h", "9999999h", "2562047788015215h",
-            "-2562047788015215h", "9223372036854775807s", "1h-61m");
+            "",
+            "0s",
+            "-1s",
+            "0.000000001s",
+            "24h",
+            "8760h",
+            "8761h",
+            "876000h",
+            "9999999h",
+            "2562047788015215h",
+            "-2562047788015215h",
+            "9223372036854775807s",
+            "1h-61m");
     private static final List<String> ODD_SUBNETS = List.of(
-            "0.0.0.0/0", "10.0.0.0/8", "127.0.0.0/24", "224.0.0.0/24", "172.16.0.0/30", "172.16.0.0/32", "172.16.0.1/24",
-            "198.18.0.0/24", "::/0", "fd00::/48", "fd00::/126", "fe80::/64", "::ffff:10.9.0.0/120");
+            "0.0.0.0/0",
+            "10.0.0.0/8",
+            "127.0.0.0/24",
+            "224.0.0.0/24",
+            "172.16.0.0/30",
+            "172.16.0.0/32",
+            "172.16.0.1/24",
+            "198.18.0.0/24",
+            "::/0",
+            "fd00::/48",
+            "fd00::/126",
+            "fe80::/64",
+            "::ffff:10.9.0.0/120");
     private static final List<String> ODD_PORTS = List.of(
-            "0:80", "65535:65535", "65536:80", "4789:80/udp", "1-1000:1-1000", "target=80,mode=host", "80/sctp",
-            "[::1]:8080:80", "::1:8080:80", "target=80,proxy=v2,balancer=::/0", "target=80,balancer=::ffff:1.2.3.4");
+            "0:80",
+            "65535:65535",
+            "65536:80",
+            "4789:80/udp",
+            "1-1000:1-1000",
+            "target=80,mode=host",
+            "80/sctp",
+            "[::1]:8080:80",
+            "::1:8080:80",
+            "target=80,proxy=v2,balancer=::/0",
+            "target=80,balancer=::ffff:1.2.3.4");
 
     private final Random random;
     private int names;
@@ -64,7 +148,11 @@ final class GeneratedRequests {
         ObjectNode network = JSON.objectNode().put("name", text("n" + names++)).put("attachable", true);
         maybe(network, "vni", () -> number(5000 + names));
         maybe(network, "underlayMtu", () -> oneOf(1400, ODD_NUMBERS));
-        maybe(network, "subnets", () -> list(() -> oneOf(pick(List.of("172.20.%d.0/24", "fd01:%d::/64")).formatted(names % 200), ODD_SUBNETS)));
+        maybe(
+                network,
+                "subnets",
+                () -> list(() ->
+                        oneOf(pick(List.of("172.20.%d.0/24", "fd01:%d::/64")).formatted(names % 200), ODD_SUBNETS)));
         rarely(network, "ranges", () -> list(() -> pick(ODD_SUBNETS)));
         maybe(network, "internal", () -> JSON.booleanNode(true));
         maybe(network, "labels", this::labels);
@@ -77,7 +165,10 @@ final class GeneratedRequests {
 
     private ObjectNode createService() {
         ObjectNode service = JSON.objectNode().put("name", text("s" + names++));
-        rarely(service, "vips", () -> list(() -> pick(List.of("10.0.0.0", "10.0.0.1", "10.0.0.99", "10.0.0.255", "::"))));
+        rarely(
+                service,
+                "vips",
+                () -> list(() -> pick(List.of("10.0.0.0", "10.0.0.1", "10.0.0.99", "10.0.0.255", "::"))));
         rarely(service, "ports", () -> list(() -> text("80")));
         rarely(service, "mode", () -> JSON.textNode(text("dnsrr")));
         rarely(service, "strategy", () -> JSON.textNode(text("least-flows")));

@@ -186,7 +186,8 @@ class GeneratedSpecsPropertyTest {
     private void assertListed(List<String> names) throws IOException {
         ServicesReply listed = JSON.treeToValue(require("services", "", ""), ServicesReply.class);
         assertThat(listed.services()).map(ServicesReply.Service::name).containsExactlyInAnyOrderElementsOf(names);
-        assertThat(listed.services()).allSatisfy(service -> assertThat(service.lines()).isNotEmpty());
+        assertThat(listed.services())
+                .allSatisfy(service -> assertThat(service.lines()).isNotEmpty());
         for (SwarmService service : swarm.services()) {
             assertThat(service.error()).isEmpty();
             if (service.tasks().isPresent()) {

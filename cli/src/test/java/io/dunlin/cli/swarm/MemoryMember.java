@@ -54,7 +54,9 @@ final class MemoryMember implements Closeable {
         part = managers.join(name, new InetSocketAddress(InetAddress.ofLiteral(address), SwarmPlace.PORT), role);
         gossip = SwarmGossip.of(part);
         NodeConfig config = SwarmSettings.complete(
-                NodeConfig.named(name).dataPath(address), part, gossip.config(address, address).profile(Profile.local()));
+                NodeConfig.named(name).dataPath(address),
+                part,
+                gossip.config(address, address).profile(Profile.local()));
         node = OverlayNode.start(config, NodeOptions.DEFAULT, new SwarmManagers(part, host), platform);
         offers = new ServiceKeeper(node, _ -> {});
         services = new SwarmServices(part, offers::offer, _ -> {});
@@ -107,7 +109,9 @@ final class MemoryMember implements Closeable {
             boolean hasNul = Stream.of(spec.command().stream(), spec.environment().stream(), spec.directory().stream())
                     .flatMap(texts -> texts)
                     .anyMatch(text -> text.indexOf(0) >= 0);
-            if (hasNul || spec.command().getFirst().isBlank() || !Double.isFinite(spec.cpus().orElse(1.0))) {
+            if (hasNul
+                    || spec.command().getFirst().isBlank()
+                    || !Double.isFinite(spec.cpus().orElse(1.0))) {
                 unrunnable.add("no process can be started for " + spec.toMap());
             }
         }

@@ -33,6 +33,13 @@ public record HostPort(String host, int port) {
         int bracket = text.lastIndexOf(']');
         boolean bareIpv6 = !text.startsWith("[") && text.indexOf(':') != colon;
         boolean hasPort = colon > bracket && !bareIpv6;
+        if (bareIpv6 && bracket < 0 && !isIpv6(text)) {
+            throw new IllegalArgumentException(
+                    "\"" + text + "\" is not an IPv6 address: one with a port needs brackets, as in "
+                            + (isIpv6(text.substring(0, colon))
+                                    ? "[" + text.substring(0, colon) + "]" + text.substring(colon)
+                                    : "[fd00::1]:7946"));
+        }
         String host = hasPort ? text.substring(0, colon) : text;
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
@@ -47,6 +54,16 @@ public record HostPort(String host, int port) {
                     e);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("\"" + text + "\": " + e.getMessage(), e);
+        }
+    }
+
+    /** The zone is not looked up: the address may be meant for another host. */
+    private static boolean isIpv6(String text) {
+        try {
+            var _ = Inet6Address.ofLiteral(text.replaceFirst("%[\\w.-]+$", ""));
+            return true;
+        } catch (IllegalArgumentException _) {
+            return false;
         }
     }
 

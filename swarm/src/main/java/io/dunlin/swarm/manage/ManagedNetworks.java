@@ -112,7 +112,8 @@ record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
     /** A network without subnets gets one of each address family that the pools have. */
     private static boolean hasIpv6(ClusterState state, NetworkEntry network) {
         return network.subnets().isEmpty()
-                ? state.poolConfig().pools().stream().anyMatch(pool -> pool.range().family() == Family.IPV6)
+                ? state.poolConfig().pools().stream()
+                        .anyMatch(pool -> pool.range().family() == Family.IPV6)
                 : network.subnets().stream().anyMatch(plan -> plan.subnet().family() == Family.IPV6);
     }
 

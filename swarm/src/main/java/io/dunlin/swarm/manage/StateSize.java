@@ -45,14 +45,18 @@ final class StateSize {
             case Command.CreateNetwork create -> size(create.network().labels());
             case Command.SetNode set ->
                 size(set.labels())
-                        - state.node(set.node()).map(node -> size(node.labels())).orElse(0L);
+                        - state.node(set.node())
+                                .map(node -> size(node.labels()))
+                                .orElse(0L);
             default -> 0;
         };
     }
 
     private static long total(ClusterState state) {
         return state.services().stream().mapToLong(each -> size(state, each)).sum()
-                + state.networks().stream().mapToLong(each -> size(each.labels())).sum()
+                + state.networks().stream()
+                        .mapToLong(each -> size(each.labels()))
+                        .sum()
                 + state.nodes().stream().mapToLong(each -> size(each.labels())).sum();
     }
 

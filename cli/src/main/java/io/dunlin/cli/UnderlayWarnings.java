@@ -1,0 +1,52 @@
+package io.dunlin.cli;
+
+import io.dunlin.cli.control.NetworksReply;
+import io.dunlin.cli.control.StatusReply;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Compares a new network with the underlay as one node sees it. These are warnings and not refusals, because the network may be meant for other hosts,
+ * or for workloads that never talk to the underlay.
+ *
+ * @param nodes the data-path address of each known node, by its name
+ * @param mtu of the interface that has this node's data-path address; 0 if it is unknown
+ */
+record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu) {
+    static UnderlayWarnings of(StatusReply status) throws SocketException {
+        var nodes = new LinkedHashMap<String, IpAddress>();
+        IpAddress own = address(status.dataPath());
+        nodes.put(status.node(), own);
+        status.peers().forEach(peer -> nodes.put(peer.name(), address(peer.dataPath())));
+        NetworkInterface device = NetworkInterface.getByInetAddress(own.toInetAddress());
+        return new UnderlayWarnings(nodes, device == null ? 0 : device.getMTU());
+    }
+
+    /** A status has the port after the address, as in {@code 192.0.2.1 port 4789}. */
+    private static IpAddress address(String dataPath) {
+        return IpAddress.parse(dataPath.split(" ", 2)[0]);
+    }
+
+    List<String> about(NetworksReply.Network network) {
+        var warnings = new ArrayList<String>();
+        for (String subnet : network.subnets()) {
+            nodes.entrySet().stream()
+                    .filter(node -> Cidr.parse(subnet).contains(node.getValue()))
+                    .findFirst()
+                    .ifPresent(node -> warnings.add("warning: subnet " + subnet + " overlaps the underlay (node "
+                            + node.getKey() + " has " + node.getValue()
+                            + "): workloads in this network cannot reach hosts there. Choose another --subnet"));
+        }
+        if (network.swarm() != null && mtu != 0 && network.mtu() > mtu) {
+            warnings.add("warning: the network needs an underlay MTU of " + network.mtu() + ", and this host's is "
+                    + mtu + ": only hosts with the larger MTU can join it");
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,26 @@
+package io.dunlin.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.cli.control.NetworksReply;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class UnderlayWarningsTest {
+    private final UnderlayWarnings underlay = new UnderlayWarnings(Map.of("h1", IpAddress.parse("192.168.39.1")), 1500);
+
+    private List<String> about(String subnet, int underlayMtu) {
+        var ofSwarm = new NetworksReply.OfSwarm("id", true, false, Map.of(), List.of());
+        return underlay.about(
+                new NetworksReply.Network("n", 4096, List.of(subnet), underlayMtu, false, false, 0, "swarm", ofSwarm));
+    }
+
+    @Test
+    void warnsOfASubnetThatContainsANodeAndOfAnMtuBeyondTheHosts() {
+        assertThat(about("192.168.0.0/16", 0)).singleElement().asString().contains("node h1 has 192.168.39.1");
+        assertThat(about("10.0.0.0/24", 9000)).singleElement().asString().contains("this host's is 1500");
+        assertThat(about("fd00::/64", 1500)).isEmpty();
+    }
+}
