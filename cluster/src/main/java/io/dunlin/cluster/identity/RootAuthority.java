@@ -129,7 +129,11 @@ public final class RootAuthority {
     }
 
     public RootAuthority withSuccessor(RootAuthority next) {
-        return new RootAuthority(key, certificate, Optional.of(new RootAuthority(next.key, next.certificate)));
+        return new RootAuthority(key, certificate, Optional.of(next.withoutSuccessor()));
+    }
+
+    public RootAuthority withoutSuccessor() {
+        return new RootAuthority(key, certificate);
     }
 
     /** Seals the next root's key as versions before format level 6 do. Whoever has this root's key can open it. */

@@ -64,6 +64,10 @@ public final class CallLinks implements Closeable {
             throw e;
         } catch (IOException e) {
             close(link);
+            // Whatever broke this connection, such as the end of a root CA rotation, has most likely broken the others.
+            for (Idle other = kept.poll(); other != null; other = kept.poll()) {
+                close(other.link);
+            }
             throw e;
         }
     }

@@ -82,7 +82,10 @@ final class PeerLinks implements Consensus.Sender, Closeable {
                     var messages = new ArrayList<byte[]>();
                     messages.add(waiting.take());
                     waiting.drainTo(messages);
-                    if (!isSent(messages)) {
+                    // A peer closes old connections when a root CA rotation completes. Losing heartbeats over that
+                    // would cost the leader its term, so a quick failure gets a second attempt.
+                    long quick = host.end(PAUSE);
+                    if (!isSent(messages) && (host.isOver(quick) || !isSent(messages))) {
                         waiting.clear();
                         host.pause().sleep(PAUSE);
                     }

@@ -19,7 +19,7 @@ record ReadBarrier(String self, Agreement swarm, Host host) {
      */
     void await() throws IOException {
         long number = TimeUnit.MILLISECONDS.toMicros(host.clock().millis()); // as Requests numbers them
-        Manager.require(swarm.change(new Command.Detach("", self, "")));
+        var _ = swarm.change(new Command.Detach("", self, ""));
         var _ = swarm.find(state -> Optional.of(number).filter(_ -> state.hasApplied(self, number)));
     }
 }

@@ -141,13 +141,22 @@ final class RootRotation implements Closeable {
                 findMissedCompletion();
             } else {
                 new KeyBinder(swarm).bind(self, identity.key(), identity.key());
+                dropAbandonedKey();
                 followRotation();
             }
             trouble = "";
             return true;
-        } catch (IOException | GeneralSecurityException | MalformedBytes e) {
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
             trouble = "this manager cannot update its root CA or its certificate: " + e.getMessage();
             return false;
+        }
+    }
+
+    /** Forgets the key of a proposal that another one has replaced. Only a current state can tell. */
+    private void dropAbandonedKey() throws IOException {
+        if (roots.isAheadOfState()) {
+            new ReadBarrier(self, swarm, host).await();
+            roots.dropUnproposedSuccessor();
         }
     }
 

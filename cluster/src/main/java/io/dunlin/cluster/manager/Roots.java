@@ -87,6 +87,13 @@ final class Roots {
         isStored = false;
     }
 
+    synchronized void dropUnproposedSuccessor() {
+        if (isAheadOfState()) {
+            inUse = inUse.withoutSuccessor();
+            isStored = false;
+        }
+    }
+
     /** Drops the root in use in favor of the next one. */
     synchronized void complete(RootAuthority next) {
         inUse = next;

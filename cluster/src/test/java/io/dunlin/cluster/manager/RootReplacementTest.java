@@ -89,10 +89,8 @@ class RootReplacementTest {
         assertThatThrownBy(() -> first.requireManager().replaceRoot())
                 .isInstanceOf(Refused.class)
                 .hasMessageContaining("is being replaced already");
-        assertThat(first.requireManager().token(Role.WORKER).text())
-                .as("tokens hold meanwhile")
-                .isEqualTo(old.text());
-        join(5, old);
+        assertThatThrownBy(() -> join(5, old)).hasMessageContaining("a valid join token is necessary");
+        join(5, Role.WORKER);
 
         resume(4);
         await(() -> waiting(first).toString(), () -> isReplaced(first, before) && isReplaced(second, before));

@@ -1,0 +1,315 @@
+package io.dunlin.cluster.manager;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.cluster.bytes.ByteReader;
+import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.identity.Credentials;
+import io.dunlin.cluster.identity.Keys;
+import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.Seal;
+import io.dunlin.cluster.identity.Subject;
+import io.dunlin.cluster.identity.Tls;
+import io.dunlin.cluster.link.Calls;
+import io.dunlin.cluster.link.Link;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Role;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A root CA rotation locks out whoever kept the old root's key, and nobody else. */
+class FormerManagerTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final SecureRandom random = new SecureRandom();
+
+    @TempDir
+    private Path directory;
+
+    private LocalHosts hosts;
+    private Membership first;
+
+    /** What every manager has on its disk before the rotation. */
+    private RootAuthority oldRoot;
+
+    @BeforeEach
+    void found() throws IOException {
+        hosts = new LocalHosts(directory, "127.138.0");
+        first = hosts.found("host1", 1);
+        oldRoot = storedRoot(1);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        hosts.close();
+    }
+
+    private RootAuthority storedRoot(int host) throws IOException {
+        return RootAuthority.read(Files.readString(directory.resolve("host" + host + "/manager/root.pem")));
+    }
+
+    private Membership join(int host, Role role) throws IOException {
+        return hosts.join("host" + host, host, first.requireManager().token(role), first);
+    }
+
+    private static <T> T read(Membership manager, Function<ClusterState, T> query) {
+        try {
+            return manager.requireManager().read(query);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void awaitVoters(int count) {
+        await(() -> first.manager().orElseThrow().quorum().voting().size() == count);
+    }
+
+    private void awaitOnly(Membership... nodes) {
+        List<String> ids =
+                List.of(nodes).stream().map(Membership::node).sorted().toList();
+        await(
+                () -> read(first, ClusterState::uncertified).toString(),
+                () -> read(first, ClusterState::uncertified).equals(ids));
+    }
+
+    private void awaitNewRoot(Membership manager) {
+        await(() -> read(manager, state -> state.roots().size() == 1 && !oldRoot.isOf(state.roots().getFirst())));
+    }
+
+    /** Signs a certificate for a new key with the old root. */
+    private Credentials underOldRoot(String node, Role role) throws IOException, GeneralSecurityException {
+        KeyPair keys = Keys.make(random);
+        var subject = new Subject(read(first, ClusterState::swarm), node, role);
+        byte[] certificate = oldRoot.sign(Keys.request(keys), subject, Instant.now(), RootAuthority.OF_NODE, random)
+                .getEncoded();
+        return Credentials.of(keys, certificate, read(first, ClusterState::roots));
+    }
+
+    private Link connect(Credentials own) throws IOException, GeneralSecurityException {
+        Credentials trusting = own.trust(List.of(oldRoot.certificatePem(), read(first, ClusterState::roots).getLast()));
+        return Link.connect(first.requireManager().address(), Tls.of(trusting, Clock.systemUTC()), TIMEOUT);
+    }
+
+    private ByteReader call(Credentials own, ByteWriter request) throws IOException, GeneralSecurityException {
+        try (Link link = connect(own)) {
+            return link.call(request.toBytes(), TIMEOUT);
+        }
+    }
+
+    private static ByteWriter watch() {
+        return new ByteWriter().constant(Calls.WATCH).number(0).raw(new byte[0]).number(1);
+    }
+
+    private void assertLockedOut(Credentials own) throws GeneralSecurityException {
+        String newRoot = read(first, ClusterState::roots).getLast();
+        for (ByteWriter request : List.of(
+                new ByteWriter().constant(Calls.ROOT_KEY).text(newRoot),
+                new ByteWriter().constant(Calls.RENEW).raw(Keys.request(own.keys())),
+                new ByteWriter().constant(Calls.AGREE).small(0),
+                watch())) {
+            assertThatThrownBy(() -> call(own, request))
+                    .as(own.subject() + " calls " + new ByteReader(request.toBytes()).constant(Calls.class))
+                    .isInstanceOf(IOException.class);
+        }
+    }
+
+    private void assertOldRootIsWorthless(Membership... nodes) throws IOException, GeneralSecurityException {
+        for (Role role : Role.values()) {
+            for (Membership node : nodes) {
+                assertLockedOut(underOldRoot(node.node(), role));
+            }
+            assertThatThrownBy(() -> hosts.join("host9", 9, oldRoot.token(role, 0), first))
+                    .isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void aRemovedManagerIsLockedOutDuringAndAfterTheRotation() throws Exception {
+        Membership second = join(2, Role.MANAGER);
+        Membership offline = join(3, Role.MANAGER);
+        Membership removed = join(4, Role.MANAGER);
+        Membership worker = join(5, Role.WORKER);
+        awaitVoters(4);
+        Credentials kept = removed.requireManager().credentials();
+        assertThat(first.change(new Command.RemoveNode(removed.node(), true))).isEqualTo(Outcome.DONE);
+        awaitVoters(3);
+        removed.close();
+        offline.close();
+
+        try (Link early = connect(underOldRoot(offline.node(), Role.MANAGER))) {
+            var _ = early.call(new ByteWriter().constant(Calls.PING).toBytes(), TIMEOUT);
+            first.requireManager().replaceRoot();
+            assertThatThrownBy(() -> early.call(watch().toBytes(), TIMEOUT))
+                    .hasMessageContaining("a key that the swarm does not know");
+        }
+        awaitOnly(offline);
+        assertLockedOut(kept);
+        assertOldRootIsWorthless(second, offline, worker);
+        String newRoot = read(first, ClusterState::nextRoot);
+        String sealedKey = read(first, state -> state.sealedKey(newRoot));
+        assertThat(sealedKey).isEmpty();
+
+        Membership back = hosts.resume("host3", 3);
+        for (Membership manager : List.of(first, second, back)) {
+            awaitNewRoot(manager);
+        }
+        assertThat(storedRoot(3).toPem()).isEqualTo(storedRoot(1).toPem());
+        assertLockedOut(kept);
+        assertOldRootIsWorthless(second, offline, worker);
+        await(() -> worker.news().orElseThrow().view().roots().equals(List.of(newRoot)));
+        assertThat(worker.news().orElseThrow().gossipKeys())
+                .containsExactlyElementsOf(storedRoot(1).gossipKeys(1));
+    }
+
+    @Test
+    void aDemotedManagerStaysAWorkerAndCannotOpenNewSecrets() throws Exception {
+        Membership demoted = join(2, Role.MANAGER);
+        awaitVoters(2);
+        Credentials kept = demoted.requireManager().credentials();
+        String before = first.requireManager().seal("before", new byte[] {1});
+        Command.SealSecretsKey logged = read(first, state -> state.secrets().key()).orElseThrow();
+        var keptKey = new Seal(
+                oldRoot.secretsSeal().open(logged.id(), logged.byRoot().getOrDefault(oldRoot.certificatePem(), "")));
+        assertThat(keptKey.open("before", before)).containsExactly(1);
+        assertThat(first.change(new Command.SetRole(demoted.node(), Role.WORKER)))
+                .isEqualTo(Outcome.DONE);
+        awaitVoters(1);
+        await(() -> demoted.manager().isEmpty());
+        Membership offline = join(3, Role.WORKER);
+        offline.close();
+
+        first.requireManager().replaceRoot();
+        awaitOnly(offline);
+        String newRoot = read(first, ClusterState::nextRoot);
+        assertThatThrownBy(() -> call(kept, new ByteWriter().constant(Calls.ROOT_KEY).text(newRoot)))
+                .isInstanceOf(IOException.class);
+        assertThat(Joining.renew(kept, first.requireManager().address(), random, Clock.systemUTC())
+                        .isManager())
+                .isFalse();
+        String after = first.requireManager().seal("after", new byte[] {2});
+        assertThatThrownBy(() -> keptKey.open("after", after)).isInstanceOf(GeneralSecurityException.class);
+        assertThat(read(first, state -> state.secrets().key()).orElseThrow().byRoot())
+                .containsOnlyKeys(newRoot);
+
+        assertThat(first.change(new Command.RemoveNode(offline.node(), false))).isEqualTo(Outcome.DONE);
+        awaitNewRoot(first);
+        assertLockedOut(kept);
+        assertThat(demoted.change(new Command.Detach("a", demoted.node(), "web")))
+                .isEqualTo(Outcome.DONE);
+    }
+
+    @Test
+    void aRemovedNodeDoesNotGetTheGossipKeyThatReplacesItsOwn() throws Exception {
+        Membership worker = join(2, Role.WORKER);
+        await(() -> worker.news().isPresent());
+        var _ = first.requireManager().heard(Set.of(worker.node())); // it now waits for news
+        assertThat(first.change(new Command.RemoveNode(worker.node(), false))).isEqualTo(Outcome.DONE);
+        await(worker::isRemoved);
+        assertThat(worker.news().orElseThrow().gossipKeys())
+                .doesNotContain(oldRoot.gossipKeys(1).getFirst());
+    }
+
+    @Test
+    void managersThatJoinDuringARotationOrMissItsCompletionFollow() throws Exception {
+        Membership second = join(2, Role.MANAGER);
+        Membership offline = join(4, Role.WORKER);
+        offline.close();
+        awaitVoters(2);
+        first.requireManager().replaceRoot();
+        Membership third = join(3, Role.MANAGER);
+        awaitVoters(3);
+        awaitOnly(offline);
+
+        third.close();
+        assertThat(first.change(new Command.RemoveNode(offline.node(), false))).isEqualTo(Outcome.DONE);
+        awaitNewRoot(second);
+        Membership back = hosts.resume("host3", 3);
+        assertThat(back.change(new Command.CreateNetwork(NetworkEntry.of("a", "backend"))))
+                .isEqualTo(Outcome.DONE);
+        awaitNewRoot(back);
+    }
+
+    @Test
+    void theKeyOfAnAbandonedProposalIsDroppedAndDoesNotBlockTheNextRotation() throws Exception {
+        assertThat(first.change(new Command.RaiseLevel(ClusterState.OF_NODE_KEYS))).isEqualTo(Outcome.DONE);
+        String swarm = read(first, ClusterState::swarm);
+        RootAuthority lost = RootAuthority.create(swarm, Instant.now(), random);
+        assertThat(first.change(new Command.ProposeRoot(lost.certificatePem()))).isEqualTo(Outcome.DONE);
+        first.close();
+        Path file = directory.resolve("host1/manager/root.pem");
+        Files.writeString(file, oldRoot.withSuccessor(RootAuthority.create(swarm, Instant.now(), random)).toPem());
+
+        first = hosts.resume("host1", 1);
+        long withoutSuccessor = oldRoot.toPem().length();
+        await(() -> file.toFile().length() == withoutSuccessor);
+        first.requireManager().replaceRoot();
+        awaitNewRoot(first);
+    }
+
+    @Test
+    void aBackupTakenDuringARotationHasBothRootKeys() throws Exception {
+        Membership offline = join(2, Role.WORKER);
+        offline.close();
+        first.requireManager().replaceRoot();
+        awaitOnly(offline);
+        byte[] backup = first.requireManager().backup().toBytes();
+        first.close();
+
+        first = hosts.put(Memberships.restore(hosts.setup("host3", 3), hosts.at(3), Backup.read(backup)));
+        assertThat(first.change(new Command.RemoveNode(offline.node(), false))).isEqualTo(Outcome.DONE);
+        awaitNewRoot(first);
+        var _ = join(4, Role.WORKER);
+    }
+
+    /** Before format level 6, each renewal made a new key, so that a node's id no longer follows from it. */
+    @Test
+    void aKeyFromAnEarlierVersionIsRecordedAndItsNodeMayRenewWithAnother() throws Exception {
+        Membership worker = join(2, Role.WORKER);
+        worker.close();
+        Credentials legacy = underOldRoot(worker.node(), Role.WORKER);
+        var _ = call(legacy, watch());
+        assertThat(read(first, ClusterState::level)).isEqualTo(ClusterState.OF_NODE_KEYS);
+
+        first.requireManager().replaceRoot();
+        assertLockedOut(underOldRoot(worker.node(), Role.WORKER));
+        KeyPair keys = Keys.make(random);
+        Admission admission = Admission.read(
+                call(legacy, new ByteWriter().constant(Calls.RENEW).raw(Keys.request(keys))));
+        var _ = call(Credentials.of(keys, admission.certificate, admission.roots), watch());
+        awaitNewRoot(first);
+    }
+
+    @Test
+    void aRotationThatAnEarlierVersionBeganCompletes() throws Exception {
+        Membership second = join(2, Role.MANAGER);
+        awaitVoters(2);
+        RootAuthority next = RootAuthority.create(read(first, ClusterState::swarm), Instant.now(), random);
+        assertThat(first.change(new Command.RaiseLevel(2))).isEqualTo(Outcome.DONE);
+        assertThat(first.change(new Command.ReplaceRoot(next.certificatePem(), oldRoot.seal(next, random))))
+                .isEqualTo(Outcome.DONE);
+        awaitNewRoot(first);
+        awaitNewRoot(second);
+        assertThat(storedRoot(2).toPem()).isEqualTo(next.toPem());
+        var _ = join(3, Role.WORKER);
+    }
+}

@@ -1,0 +1,289 @@
+package io.dunlin.cluster.manager;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.identity.Credentials;
+import io.dunlin.cluster.identity.JoinToken;
+import io.dunlin.cluster.identity.Keys;
+import io.dunlin.cluster.identity.Tls;
+import io.dunlin.cluster.link.Calls;
+import io.dunlin.cluster.link.Link;
+import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.manager.Joining.Member;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Request;
+import io.dunlin.cluster.state.Role;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who may call what on a manager. */
+class RpcRolesTest {
+    /** One row for each RPC, with the callers that it serves. */
+    private static final String TABLE = """
+            JOIN anonymous worker manager demoted removed removed-manager
+            RENEW worker manager demoted
+            DECIDE worker manager demoted
+            AGREE manager
+            WATCH worker manager demoted
+            FIND worker manager demoted
+            MEET manager
+            NEED worker manager demoted
+            PING anonymous worker manager demoted removed removed-manager
+            HEAR manager
+            CARRY manager
+            RETURN worker manager demoted
+            SECRET worker manager demoted
+            ROOT_KEY manager
+            """;
+
+    /** Refusals that an authorized caller gets, because this swarm has no secret and no rotation. */
+    private static final List<String> SERVED = List.of("no task of this node", "does not have the key");
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final SecureRandom random = new SecureRandom();
+
+    @TempDir
+    private Path directory;
+
+    private LiveSwarm swarm;
+    private Manager manager;
+
+    @BeforeEach
+    void found() throws IOException {
+        swarm = new LiveSwarm(directory);
+        manager = swarm.managers.getFirst();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        swarm.close();
+    }
+
+    private Member join(Role role, String name) throws IOException, GeneralSecurityException {
+        return swarm.join(manager.token(role), name);
+    }
+
+    private static String id(Member member) {
+        return member.credentials().subject().node();
+    }
+
+    private void commit(Command command) throws IOException {
+        assertThat(manager.change(command)).isEqualTo(Outcome.DONE);
+    }
+
+    private Link connect(Optional<Credentials> caller) throws IOException, GeneralSecurityException {
+        SSLContext tls = caller.isPresent()
+                ? Tls.of(caller.get(), Clock.systemUTC())
+                : Tls.of(manager.token(Role.WORKER), Clock.systemUTC());
+        return Link.connect(manager.address(), tls, TIMEOUT);
+    }
+
+    private byte[] joinRequest(JoinToken token, KeyPair keys) throws GeneralSecurityException {
+        return new ByteWriter()
+                .constant(Calls.JOIN)
+                .text(token.text())
+                .raw(Keys.request(keys))
+                .text("new")
+                .small(ClusterState.NEWEST_LEVEL)
+                .toBytes();
+    }
+
+    /** Returns a well-formed request, so that only authorization can stop it. */
+    private byte[] request(Calls call, Optional<Credentials> caller) throws IOException, GeneralSecurityException {
+        String node = caller.map(own -> own.subject().node()).orElse("nobody");
+        KeyPair keys = caller.isPresent() ? caller.get().keys() : Keys.make(random);
+        var out = new ByteWriter().constant(call);
+        ByteWriter request = switch (call) {
+            case JOIN -> new ByteWriter().bytes(joinRequest(manager.token(Role.WORKER), Keys.make(random)));
+            case RENEW -> out.raw(Keys.request(keys));
+            case DECIDE ->
+                out.raw(new Request(node, Long.MAX_VALUE, 0, 0, new Command.Detach("a", node, "web")).toBytes());
+            case AGREE, MEET, HEAR, NEED -> out.small(0);
+            case WATCH -> out.number(0).raw(new byte[0]).number(1);
+            case FIND, ROOT_KEY -> out.text("backend");
+            case PING -> out;
+            case CARRY -> out.text(node).raw(new byte[0]);
+            case RETURN -> out.number(0).raw(new byte[0]);
+            case SECRET -> out.number(0).text("password");
+        };
+        return request.toBytes();
+    }
+
+    private boolean isServed(Calls call, Optional<Credentials> caller) throws IOException, GeneralSecurityException {
+        byte[] request = request(call, caller);
+        Link link = connect(caller);
+        try (link) {
+            var _ = link.call(request, TIMEOUT);
+            return true;
+        } catch (IOException e) {
+            return SERVED.stream().anyMatch(String.valueOf(e.getMessage())::contains);
+        }
+    }
+
+    @Test
+    void everyRpcServesOnlyTheRolesInItsRow() throws Exception {
+        commit(new Command.CreateNetwork(NetworkEntry.of("a", "backend")));
+        Member demoted = join(Role.MANAGER, "demoted");
+        commit(new Command.SetRole(id(demoted), Role.WORKER));
+        Member removedManager = join(Role.MANAGER, "removed-manager");
+        commit(new Command.RemoveNode(id(removedManager), true));
+        Member removed = join(Role.WORKER, "removed");
+        commit(new Command.RemoveNode(id(removed), false));
+
+        var callers = new LinkedHashMap<String, Optional<Credentials>>();
+        callers.put("anonymous", Optional.empty());
+        callers.put("worker", Optional.of(join(Role.WORKER, "worker").credentials()));
+        callers.put("manager", Optional.of(join(Role.MANAGER, "manager").credentials()));
+        callers.put("demoted", Optional.of(demoted.credentials())); // still a manager's certificate
+        callers.put("removed", Optional.of(removed.credentials()));
+        callers.put("removed-manager", Optional.of(removedManager.credentials()));
+        for (Member former : List.of(demoted, removedManager)) {
+            await(() -> !isServed(former, Calls.AGREE)); // until Raft's membership has followed
+        }
+
+        var table = new StringBuilder();
+        for (Calls call : Calls.values()) {
+            table.append(call);
+            for (Map.Entry<String, Optional<Credentials>> caller : callers.entrySet()) {
+                if (isServed(call, caller.getValue())) {
+                    table.append(' ').append(caller.getKey());
+                }
+            }
+            table.append('\n');
+        }
+        assertThat(table).hasToString(TABLE);
+    }
+
+    private boolean isServed(Member caller, Calls call) {
+        try {
+            return isServed(call, Optional.of(caller.credentials()));
+        } catch (IOException | GeneralSecurityException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void anOpenConnectionLosesItsRightsWithItsNode() throws Exception {
+        Member other = join(Role.MANAGER, "other");
+        Optional<Credentials> caller = Optional.of(other.credentials());
+        try (Link first = connect(caller);
+                Link second = connect(caller)) {
+            first.call(request(Calls.CARRY, caller), TIMEOUT).end();
+            var _ = second.call(request(Calls.NEED, caller), TIMEOUT);
+
+            commit(new Command.SetRole(id(other), Role.WORKER));
+            assertThatThrownBy(() -> first.call(request(Calls.CARRY, caller), TIMEOUT))
+                    .isInstanceOf(IOException.class);
+            commit(new Command.RemoveNode(id(other), false));
+            assertThatThrownBy(() -> second.call(request(Calls.NEED, caller), TIMEOUT))
+                    .hasMessageContaining("was removed");
+        }
+    }
+
+    @Test
+    void aWorkerCannotSendARequestInAManagersName() throws Exception {
+        Member worker = join(Role.WORKER, "worker");
+        var forged = new Request(manager.node(), Long.MAX_VALUE, 0, 0, new Command.SetRole(id(worker), Role.MANAGER));
+        try (Link link = connect(Optional.of(worker.credentials()))) {
+            byte[] request =
+                    new ByteWriter().constant(Calls.DECIDE).raw(forged.toBytes()).toBytes();
+            assertThatThrownBy(() -> link.call(request, TIMEOUT)).isInstanceOf(IOException.class);
+        }
+        assertThat(manager.<Boolean>read(state -> state.isManager(id(worker)))).isFalse();
+    }
+
+    @Test
+    void aWorkerTokenWithAManagersSigningRequestGetsNoRootKey() throws Exception {
+        Member other = join(Role.MANAGER, "other");
+        byte[] request = joinRequest(manager.token(Role.WORKER), other.credentials().keys());
+        try (Link link = connect(Optional.empty())) {
+            assertThatThrownBy(() -> link.call(request, TIMEOUT))
+                    .isInstanceOf(Refused.class)
+                    .hasMessageContaining("a worker's token does not admit it");
+        }
+    }
+
+    @Test
+    void aDemotedManagerRenewsAsAWorker() throws Exception {
+        Member other = join(Role.MANAGER, "other");
+        commit(new Command.SetRole(id(other), Role.WORKER));
+        Member renewed = Joining.renew(other.credentials(), manager.address(), random, Clock.systemUTC());
+        assertThat(renewed.isManager()).isFalse();
+        assertThat(renewed.credentials().subject().role()).isEqualTo(Role.WORKER);
+    }
+
+    /** The manager that returns has the leader in neither its state nor its Raft membership. */
+    @Test
+    void aManagerThatIsBehindFollowsALeaderItHasNotHeardOf() throws Exception {
+        Manager second = swarm.manage(join(Role.MANAGER, "m1"), "m1");
+        Manager behind = swarm.manage(join(Role.MANAGER, "m2"), "m2");
+        await(() -> manager.quorum().voting().size() == 3);
+        swarm.stop(behind);
+        Manager newest = swarm.manage(join(Role.MANAGER, "m3"), "m3");
+        Manager newer = swarm.manage(join(Role.MANAGER, "m4"), "m4");
+        await(() -> manager.quorum().voting().size() == 5);
+        for (Manager old : List.of(second, manager)) {
+            assertThat(newest.change(new Command.SetRole(old.node(), Role.WORKER)))
+                    .isEqualTo(Outcome.DONE);
+            await(() -> newest.quorum().voting().stream()
+                    .noneMatch(peer -> peer.node().equals(old.node())));
+            swarm.stop(old);
+        }
+        assertThat(newer.change(new Command.CreateNetwork(NetworkEntry.of("a", "backend"))))
+                .isEqualTo(Outcome.DONE);
+
+        Manager back = swarm.resume("m2");
+        var moved = new AddressBook(); // it listens on another port now, and knows no manager that it could tell
+        moved.put(back.node(), back.address().getHostString(), back.address().getPort(), System.currentTimeMillis());
+        for (Manager other : List.of(newest, newer)) {
+            try (Link link = Link.connect(other.address(), Tls.of(back.credentials(), Clock.systemUTC()), TIMEOUT)) {
+                var _ = link.call(new ByteWriter().constant(Calls.MEET).bytes(moved.toBytes()).toBytes(), TIMEOUT);
+            }
+        }
+        await(() -> back.leader().isPresent());
+        assertThat(back.find(state -> state.network("backend")).id()).isEqualTo("a");
+    }
+
+    @Test
+    void aWorkersCommandsAreAuthorizedAndBoundedBeforeTheLog() throws Exception {
+        commit(new Command.CreateNetwork(NetworkEntry.of("a", "backend")));
+        Worker worker = swarm.worker(join(Role.WORKER, "worker"), "worker");
+        String node = worker.node();
+        long before = manager.backup().index();
+        for (Command command : List.of(
+                new Command.SetRole(node, Role.MANAGER),
+                new Command.AddNode(NodeEntry.of("x", "x", Role.MANAGER, ClusterState.NEWEST_LEVEL, 0), ""),
+                new Command.BindKey(node, node, "key"),
+                new Command.Certified(node),
+                new Command.RemoveNode(manager.node(), true),
+                new Command.Attach("a", manager.node(), "web", List.of()),
+                new Command.Attach("a", node, "x".repeat(900_000), List.of()),
+                new Command.Attach("unknown", node, "web", List.of()),
+                new Command.Detach("x".repeat(900_000), node, "web"))) {
+            assertThat(worker.change(command)).isInstanceOf(Outcome.Refused.class);
+        }
+        assertThat(manager.backup().index()).isEqualTo(before);
+    }
+}
