@@ -107,6 +107,9 @@ final class Caller implements Gate.Callee {
                         .toBytes();
             case MEET -> {
                 office.book.learn(in);
+                if (office.swarm.isStopped()) {
+                    throw new IOException("this manager is stopped"); // the caller then reports it as unreachable
+                }
                 yield office.book.toBytes();
             }
             case AGREE -> {

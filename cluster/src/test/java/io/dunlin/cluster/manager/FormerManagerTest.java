@@ -93,7 +93,10 @@ class FormerManagerTest {
     }
 
     private void awaitNewRoot(Membership manager) {
-        await(() -> read(manager, state -> state.roots().size() == 1 && !oldRoot.isOf(state.roots().getFirst())));
+        await(() -> read(
+                manager,
+                state ->
+                        state.roots().size() == 1 && !oldRoot.isOf(state.roots().getFirst())));
     }
 
     /** Signs a certificate for a new key with the old root. */
@@ -106,7 +109,8 @@ class FormerManagerTest {
     }
 
     private Link connect(Credentials own) throws IOException, GeneralSecurityException {
-        Credentials trusting = own.trust(List.of(oldRoot.certificatePem(), read(first, ClusterState::roots).getLast()));
+        Credentials trusting = own.trust(List.of(
+                oldRoot.certificatePem(), read(first, ClusterState::roots).getLast()));
         return Link.connect(first.requireManager().address(), Tls.of(trusting, Clock.systemUTC()), TIMEOUT);
     }
 
@@ -187,7 +191,8 @@ class FormerManagerTest {
         awaitVoters(2);
         Credentials kept = demoted.requireManager().credentials();
         String before = first.requireManager().seal("before", new byte[] {1});
-        Command.SealSecretsKey logged = read(first, state -> state.secrets().key()).orElseThrow();
+        Command.SealSecretsKey logged =
+                read(first, state -> state.secrets().key()).orElseThrow();
         var keptKey = new Seal(
                 oldRoot.secretsSeal().open(logged.id(), logged.byRoot().getOrDefault(oldRoot.certificatePem(), "")));
         assertThat(keptKey.open("before", before)).containsExactly(1);
@@ -201,7 +206,8 @@ class FormerManagerTest {
         first.requireManager().replaceRoot();
         awaitOnly(offline);
         String newRoot = read(first, ClusterState::nextRoot);
-        assertThatThrownBy(() -> call(kept, new ByteWriter().constant(Calls.ROOT_KEY).text(newRoot)))
+        assertThatThrownBy(() ->
+                        call(kept, new ByteWriter().constant(Calls.ROOT_KEY).text(newRoot)))
                 .isInstanceOf(IOException.class);
         assertThat(Joining.renew(kept, first.requireManager().address(), random, Clock.systemUTC())
                         .isManager())
@@ -251,13 +257,17 @@ class FormerManagerTest {
 
     @Test
     void theKeyOfAnAbandonedProposalIsDroppedAndDoesNotBlockTheNextRotation() throws Exception {
-        assertThat(first.change(new Command.RaiseLevel(ClusterState.OF_NODE_KEYS))).isEqualTo(Outcome.DONE);
+        assertThat(first.change(new Command.RaiseLevel(ClusterState.OF_NODE_KEYS)))
+                .isEqualTo(Outcome.DONE);
         String swarm = read(first, ClusterState::swarm);
         RootAuthority lost = RootAuthority.create(swarm, Instant.now(), random);
         assertThat(first.change(new Command.ProposeRoot(lost.certificatePem()))).isEqualTo(Outcome.DONE);
         first.close();
         Path file = directory.resolve("host1/manager/root.pem");
-        Files.writeString(file, oldRoot.withSuccessor(RootAuthority.create(swarm, Instant.now(), random)).toPem());
+        Files.writeString(
+                file,
+                oldRoot.withSuccessor(RootAuthority.create(swarm, Instant.now(), random))
+                        .toPem());
 
         first = hosts.resume("host1", 1);
         long withoutSuccessor = oldRoot.toPem().length();

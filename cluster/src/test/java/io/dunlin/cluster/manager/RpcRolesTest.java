@@ -207,8 +207,10 @@ class RpcRolesTest {
         Member worker = join(Role.WORKER, "worker");
         var forged = new Request(manager.node(), Long.MAX_VALUE, 0, 0, new Command.SetRole(id(worker), Role.MANAGER));
         try (Link link = connect(Optional.of(worker.credentials()))) {
-            byte[] request =
-                    new ByteWriter().constant(Calls.DECIDE).raw(forged.toBytes()).toBytes();
+            byte[] request = new ByteWriter()
+                    .constant(Calls.DECIDE)
+                    .raw(forged.toBytes())
+                    .toBytes();
             assertThatThrownBy(() -> link.call(request, TIMEOUT)).isInstanceOf(IOException.class);
         }
         assertThat(manager.<Boolean>read(state -> state.isManager(id(worker)))).isFalse();
@@ -217,7 +219,8 @@ class RpcRolesTest {
     @Test
     void aWorkerTokenWithAManagersSigningRequestGetsNoRootKey() throws Exception {
         Member other = join(Role.MANAGER, "other");
-        byte[] request = joinRequest(manager.token(Role.WORKER), other.credentials().keys());
+        byte[] request =
+                joinRequest(manager.token(Role.WORKER), other.credentials().keys());
         try (Link link = connect(Optional.empty())) {
             assertThatThrownBy(() -> link.call(request, TIMEOUT))
                     .isInstanceOf(Refused.class)
@@ -259,7 +262,12 @@ class RpcRolesTest {
         moved.put(back.node(), back.address().getHostString(), back.address().getPort(), System.currentTimeMillis());
         for (Manager other : List.of(newest, newer)) {
             try (Link link = Link.connect(other.address(), Tls.of(back.credentials(), Clock.systemUTC()), TIMEOUT)) {
-                var _ = link.call(new ByteWriter().constant(Calls.MEET).bytes(moved.toBytes()).toBytes(), TIMEOUT);
+                var _ = link.call(
+                        new ByteWriter()
+                                .constant(Calls.MEET)
+                                .bytes(moved.toBytes())
+                                .toBytes(),
+                        TIMEOUT);
             }
         }
         await(() -> back.leader().isPresent());
