@@ -96,7 +96,8 @@ final class NetworkOutside {
     }
 
     private NetworkGateway open() throws IOException {
-        NetworkGateway opened = node.gateway().open(network.spec().name(), network.mtu(), node.hostSockets());
+        NetworkGateway opened =
+                node.gateway().open(network.spec().name(), network.mtu(), node.hostSockets(), node.bufferBudget());
         try {
             node.devices()
                     .serve(

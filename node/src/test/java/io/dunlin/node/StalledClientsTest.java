@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Timeout;
 class StalledClientsTest {
     private static final int CLIENTS = 48;
     private static final String ENTRY = "127.0.97.1";
-    private static final NetworkSpec NETWORK = NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");
+    private static final NetworkSpec NETWORK =
+            NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");
 
     /** The response is this, over and over. */
     private final byte[] block = new byte[100_003];
@@ -105,13 +106,20 @@ class StalledClientsTest {
         new Random(1).nextBytes(block);
         try (var one = start("n1", ENTRY);
                 var two = start("n2", "127.0.97.2")) {
+            var _ = putUnderPressure(two.context().bufferBudget()); // or the backend's buffers would take 48 MB
             OverlayNetwork network = one.network(NETWORK);
             Endpoint web = two.network(NETWORK)
-                    .attach(EndpointSpec.named("web.1").address("10.0.0.3").service("web").sockets());
+                    .attach(EndpointSpec.named("web.1")
+                            .address("10.0.0.3")
+                            .service("web")
+                            .sockets());
             network.service(ServiceSpec.named("web").vip("10.0.0.80").port(ServicePort.tcp(80)));
             try (ServerSocket listener = web.serverSocketFactory().createServerSocket(80);
                     OpenPort port = network.ports()
-                            .open("web", new PublishedPort(IpProtocol.TCP, IpAddress.parse(ENTRY), FreePort.find(), 80, false))) {
+                            .open(
+                                    "web",
+                                    new PublishedPort(
+                                            IpProtocol.TCP, IpAddress.parse(ENTRY), FreePort.find(), 80, false))) {
                 Thread.startVirtualThread(() -> serve(listener));
                 await(() -> answers(port));
                 stall(one.context().bufferBudget(), port.numbers().getFirst());
@@ -119,9 +127,15 @@ class StalledClientsTest {
         }
     }
 
+    /** Reserves enough of a budget to put it under pressure whatever the heap is, and returns how much. */
+    private static int putUnderPressure(BufferBudget budget) {
+        int bytes = Math.toIntExact(budget.limit() / 8 * 5);
+        assertThat(budget.tryReserve(bytes)).isTrue();
+        return bytes;
+    }
+
     private void stall(BufferBudget budget, int port) throws IOException {
-        int others = Math.toIntExact(budget.limit() / 8 * 5); // puts the node under pressure whatever the heap is
-        assertThat(budget.tryReserve(others)).isTrue();
+        int others = putUnderPressure(budget);
         var stalled = new ArrayList<Socket>();
         for (int i = 0; i < CLIENTS; i++) {
             stalled.add(connect(port));

@@ -22,6 +22,8 @@ public final class BufferBudget {
     /** Keeps the arithmetic in range when the JVM reports an unlimited heap. */
     private static final long MAX_LIMIT = 1L << 40;
 
+    private static final int MANY_STALLED = 32;
+
     private final long limit;
     private final AtomicLong basic = new AtomicLong();
     private final AtomicLong bulk = new AtomicLong();
@@ -188,6 +190,11 @@ public final class BufferBudget {
     }
 
     // ------------------------------------------------------------------ stalled connections
+
+    /** Whether so many connections are stalled that the kernel memory which they pin, here and at their peers, has to be limited too. */
+    boolean hasManyStalled() {
+        return stalled.get() >= MANY_STALLED;
+    }
 
     void countStalled(int connections, int bulkBytes) {
         stalled.addAndGet(connections);

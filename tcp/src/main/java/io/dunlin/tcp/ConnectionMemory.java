@@ -22,6 +22,9 @@ final class ConnectionMemory {
 
     private static final long CHECK_INTERVAL = TimeUnit.SECONDS.toNanos(1);
 
+    /** Repeated checks are aligned to this, so that thousands of stalled connections wake their thread only a few times a second. */
+    private static final long CHECK_ALIGNMENT = CHECK_INTERVAL / 8;
+
     /** Out-of-order data waits longer, because a retransmission timeout may have to pass before its gap is filled. */
     private static final long GAP_STALL = TimeUnit.SECONDS.toNanos(1);
 
@@ -175,7 +178,7 @@ final class ConnectionMemory {
         if (nowNanos < stallsAt()) {
             return true;
         }
-        nextCheck = nowNanos + CHECK_INTERVAL;
+        nextCheck = nowNanos - nowNanos % CHECK_ALIGNMENT + CHECK_INTERVAL;
         receiver.commit(nowNanos); // the pressure may be over
         if (budget.isUnderPressure() || receiver.isWithholding()) {
             if (nowNanos >= readStallsAt) {

@@ -8,8 +8,6 @@ package io.dunlin.tcp;
  * is left alone, since it cannot be turned back on.
  */
 public final class KernelSendBuffer {
-    private static final int MANY_STALLED = 32;
-
     /** Divided by the number of stalled connections. All sizes are those of the option, which Linux doubles for its bookkeeping. */
     private static final int SHARED = 1 << 25;
 
@@ -36,11 +34,10 @@ public final class KernelSendBuffer {
         if (written < MIN_SIZE) {
             return 0;
         }
-        int stalled = budget.stalledConnections();
-        if (stalled < MANY_STALLED && size == 0) {
+        if (size == 0 && !budget.hasManyStalled()) {
             return 0;
         }
-        long deserved = Math.max(SHARED / Math.max(1, stalled), written / EARNING_RATIO);
+        long deserved = Math.max(SHARED / Math.max(1, budget.stalledConnections()), written / EARNING_RATIO);
         int wanted = Integer.highestOneBit(Math.clamp(deserved, MIN_SIZE, MAX_SIZE));
         int changed = wanted == size ? 0 : wanted;
         size = wanted;

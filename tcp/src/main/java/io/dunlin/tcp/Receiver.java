@@ -24,6 +24,14 @@ final class Receiver {
     /** Unread bytes that are acknowledged even under pressure. Together with one Ethernet-sized segment they fit into the smallest ring. */
     private static final int ALWAYS_COMMITTED = 512;
 
+    /** Windows that a reader has to consume before its window doubles. */
+    private static final int WINDOWS_PER_RAISE = 2;
+
+    // A pruned window stays in the sender's kernel. So among many stalled connections, windows start smaller and grow
+    // later.
+    private static final int CAUTIOUS_FIRST_WINDOW = 1 << 15;
+    private static final int CAUTIOUS_WINDOWS_PER_RAISE = 32;
+
     private final ReceiveBuffer buffer = new ReceiveBuffer();
     private final BufferBudget budget;
 
@@ -64,7 +72,8 @@ final class Receiver {
 
     Receiver(BufferBudget budget) {
         this.budget = budget;
-        this.limit = Math.clamp(budget.share(0), minLimit, TcpStack.FIRST_WINDOW);
+        int first = budget.hasManyStalled() ? CAUTIOUS_FIRST_WINDOW : TcpStack.FIRST_WINDOW;
+        this.limit = Math.clamp(budget.share(0), minLimit, first);
     }
 
     /**
@@ -325,7 +334,8 @@ final class Receiver {
     /** Doubles the limit for a reader that keeps up, and keeps limit and ring within the connection's share. */
     private void adjustLimit(int taken) {
         readSinceRaise += taken;
-        boolean isRaised = readSinceRaise > 2 * limit;
+        boolean isRaised = readSinceRaise > WINDOWS_PER_RAISE * limit
+                && (readSinceRaise > CAUTIOUS_WINDOWS_PER_RAISE * limit || !budget.hasManyStalled());
         if (isRaised) {
             readSinceRaise = 0;
         }

@@ -4,7 +4,6 @@ import io.dunlin.cli.outcome.OneLine;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
 import io.dunlin.tcp.BufferBudget;
-import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -47,7 +46,7 @@ public final class ForwardedUdpPort implements Forwarding {
             throws IOException {
         this.target = InetSocketAddress.createUnresolved(target.host(), target.port());
         this.endpoint = endpoint;
-        this.budget = endpoint.socketHost().withTcp(TcpStack::budget);
+        this.budget = endpoint.socketHost().budget();
         this.troubles = troubles;
         this.channel = DatagramChannel.open();
         try {

@@ -4,7 +4,6 @@ import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.cli.outcome.OneLine;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
-import io.dunlin.tcp.TcpStack;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -70,7 +69,7 @@ public record ForwardingSpec(
             return new ForwardedPort(
                     listen == null ? Entrance.hidden() : Entrance.at(listen),
                     target == null ? new SocksProxy(overlay) : Way.to(target, overlay),
-                    endpoint.socketHost().withTcp(TcpStack::budget),
+                    endpoint.socketHost().budget(),
                     troubles);
         } catch (IOException e) {
             String todo =

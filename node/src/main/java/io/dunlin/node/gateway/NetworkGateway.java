@@ -1,6 +1,7 @@
 package io.dunlin.node.gateway;
 
 import io.dunlin.node.host.HostSockets;
+import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpRequest;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.AddressMap;
@@ -27,6 +28,7 @@ public final class NetworkGateway {
 
     private final Reach reach;
     private final HostSockets sockets;
+    private final BufferBudget budget;
     private final Pings pings;
     private final MemoryDevice queue;
     private final Fragmenter fragmenter;
@@ -41,15 +43,17 @@ public final class NetworkGateway {
             int mtu,
             Reach reach,
             HostSockets sockets,
+            BufferBudget budget,
             Pings pings,
             LongSupplier nanoClock,
             RandomGenerator random) {
         this.reach = reach;
         this.sockets = sockets;
+        this.budget = budget;
         this.pings = pings;
         this.queue = new MemoryDevice("gateway of " + network, mtu);
         this.fragmenter = new Fragmenter(mtu, random.nextInt());
-        this.host = new SocketHost("gateway-" + network, queue, List.of(), _ -> List.of(), nanoClock, random);
+        this.host = new SocketHost("gateway-" + network, queue, List.of(), _ -> List.of(), nanoClock, random, budget);
         this.device = new GatewayDevice(queue, this, reach);
         var _ = host.withTcp(tcp -> {
             tcp.standIn(this::take);
@@ -96,14 +100,17 @@ public final class NetworkGateway {
         Guest guest = guest(client.high(), client.low());
         if (guest == null || !reach.allows(target.high(), target.low(), request.targetPort()) || !guest.takePlace()) {
             request.refuse();
+        } else if (!budget.tryReserve(TcpRelay.DIALING_MEMORY)) {
+            guest.givePlaceBack();
+            request.refuse();
         } else {
-            sockets.execute(new TcpRelay(sockets, host, guest, request, this::answer)::dial);
+            sockets.execute(new TcpRelay(sockets, host, budget, guest, request, this::answer)::dial);
         }
     }
 
     /** Takes a datagram of a workload; false: too many wait. */
     boolean send(Guest guest, Flow flow, byte[] data) {
-        return sockets.execute(data.length, () -> UdpFlow.send(sockets, guest, flow, data, this::answer));
+        return sockets.execute(data.length, () -> UdpFlow.send(sockets, budget, guest, flow, data, this::answer));
     }
 
     /** Takes an echo request of a workload, its ICMP header first; false: too many wait. */

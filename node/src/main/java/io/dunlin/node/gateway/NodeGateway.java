@@ -2,6 +2,7 @@ package io.dunlin.node.gateway;
 
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.host.HostSockets;
+import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
@@ -44,8 +45,9 @@ public final class NodeGateway {
      *
      * @param mtu the network's
      * @param sockets of the host, for all gateways
+     * @param budget limits the memory of all connections of the node
      */
-    public NetworkGateway open(String network, int mtu, HostSockets sockets) {
-        return new NetworkGateway(network, mtu, reach, sockets, pings, nanoClock, random);
+    public NetworkGateway open(String network, int mtu, HostSockets sockets, BufferBudget budget) {
+        return new NetworkGateway(network, mtu, reach, sockets, budget, pings, nanoClock, random);
     }
 }

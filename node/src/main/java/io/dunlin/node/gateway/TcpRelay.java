@@ -1,6 +1,7 @@
 package io.dunlin.node.gateway;
 
 import io.dunlin.node.host.HostSockets;
+import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpRequest;
 import io.dunlin.tcp.TcpState;
@@ -24,8 +25,12 @@ import org.jspecify.annotations.Nullable;
  * other, and neither is read while the other takes nothing. For the thread of {@link HostSockets}.
  */
 final class TcpRelay implements HostSockets.Owner {
+    /** The heap that a relay takes with its channel and request, in bytes. Once the target has answered, the connection is charged instead. */
+    static final int DIALING_MEMORY = 1500;
+
     private final HostSockets sockets;
     private final SocketHost host;
+    private final BufferBudget budget;
     private final Guest guest;
     private final Flow flow;
     private final Consumer<IpPacket> toWorkload;
@@ -49,10 +54,18 @@ final class TcpRelay implements HostSockets.Owner {
      * Makes the way for a connection whose workload has a {@linkplain Guest#takePlace place}.
      *
      * @param host with the request's TCP
+     * @param budget in which {@link #DIALING_MEMORY} is reserved; the relay releases it
      */
-    TcpRelay(HostSockets sockets, SocketHost host, Guest guest, TcpRequest request, Consumer<IpPacket> toWorkload) {
+    TcpRelay(
+            HostSockets sockets,
+            SocketHost host,
+            BufferBudget budget,
+            Guest guest,
+            TcpRequest request,
+            Consumer<IpPacket> toWorkload) {
         this.sockets = sockets;
         this.host = host;
+        this.budget = budget;
         this.guest = guest;
         this.flow = new Flow(request.client(), request.clientPort(), request.target(), request.targetPort());
         this.request = request;
@@ -124,6 +137,9 @@ final class TcpRelay implements HostSockets.Owner {
     private void established() {
         TcpRequest asked = request;
         request = null;
+        if (asked != null) {
+            budget.release(DIALING_MEMORY);
+        }
         SocketChannel channel = outside;
         if (asked != null && channel != null) {
             inside = host.withTcp(_ -> accept(asked)).orElse(null);
@@ -213,6 +229,8 @@ final class TcpRelay implements HostSockets.Owner {
         host.withTcp(_ -> {
             if (request != null) {
                 request.ignore();
+                request = null;
+                budget.release(DIALING_MEMORY);
             }
             if (inside != null) {
                 inside.onChange(() -> {});

@@ -1,6 +1,7 @@
 package io.dunlin.node.gateway;
 
 import io.dunlin.node.host.HostSockets;
+import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
@@ -30,7 +31,11 @@ final class UdpFlow implements HostSockets.Owner {
     /** As far as the length field of a UDP header goes, which the second half of a quoted one begins with. */
     private static final int LENGTH_IN_QUOTE = 8 << 16;
 
+    /** The heap that a flow takes with its channel, in bytes. */
+    private static final int MEMORY = 1024;
+
     private final HostSockets sockets;
+    private final BufferBudget budget;
     private final Guest guest;
     private final Flow flow;
     private final Consumer<IpPacket> toWorkload;
@@ -39,8 +44,14 @@ final class UdpFlow implements HostSockets.Owner {
     private long lastUsed;
 
     private UdpFlow(
-            HostSockets sockets, Guest guest, Flow flow, Consumer<IpPacket> toWorkload, DatagramChannel channel) {
+            HostSockets sockets,
+            BufferBudget budget,
+            Guest guest,
+            Flow flow,
+            Consumer<IpPacket> toWorkload,
+            DatagramChannel channel) {
         this.sockets = sockets;
+        this.budget = budget;
         this.guest = guest;
         this.flow = flow;
         this.toWorkload = toWorkload;
@@ -48,19 +59,26 @@ final class UdpFlow implements HostSockets.Owner {
     }
 
     /** Sends a datagram, from the port that earlier ones of the flow left from. */
-    static void send(HostSockets sockets, Guest guest, Flow flow, byte[] data, Consumer<IpPacket> toWorkload) {
+    static void send(
+            HostSockets sockets,
+            BufferBudget budget,
+            Guest guest,
+            Flow flow,
+            byte[] data,
+            Consumer<IpPacket> toWorkload) {
         if (guest.isGone()) {
             return;
         }
         UdpFlow known = guest.flows().get(flow);
         try {
-            (known == null ? open(sockets, guest, flow, toWorkload) : known).send(data);
+            (known == null ? open(sockets, budget, guest, flow, toWorkload) : known).send(data);
         } catch (IOException | RuntimeException e) { // the latter where the host lacks that IP version
             toWorkload.accept(Unreachable.HOST.answer(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
         }
     }
 
-    private static UdpFlow open(HostSockets sockets, Guest guest, Flow flow, Consumer<IpPacket> toWorkload)
+    private static UdpFlow open(
+            HostSockets sockets, BufferBudget budget, Guest guest, Flow flow, Consumer<IpPacket> toWorkload)
             throws IOException {
         if (guest.flows().size() >= Guest.MOST_FLOWS) {
             guest.flows().values().iterator().next().end();
@@ -68,7 +86,7 @@ final class UdpFlow implements HostSockets.Owner {
         DatagramChannel channel = DatagramChannel.open(
                 flow.target().isIpv4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
-            var opened = new UdpFlow(sockets, guest, flow, toWorkload, channel);
+            var opened = new UdpFlow(sockets, budget, guest, flow, toWorkload, channel);
             if (channel.supportedOptions().contains(ExtendedSocketOptions.IP_DONTFRAGMENT)) {
                 // Where the path carries less than the overlay, routers cut the datagram: the workload hears nothing of
                 // it
@@ -76,6 +94,9 @@ final class UdpFlow implements HostSockets.Owner {
             }
             var _ = channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()));
             var _ = sockets.register(channel, SelectionKey.OP_READ, opened);
+            if (!budget.tryReserveFlow(MEMORY)) {
+                throw new IOException("no memory for another flow");
+            }
             guest.flows().put(flow, opened);
             return opened;
         } catch (IOException | RuntimeException e) {
@@ -134,7 +155,9 @@ final class UdpFlow implements HostSockets.Owner {
 
     @Override
     public void end() {
-        guest.flows().remove(flow, this);
+        if (guest.flows().remove(flow, this)) {
+            budget.release(MEMORY);
+        }
         try {
             channel.close();
         } catch (IOException e) {

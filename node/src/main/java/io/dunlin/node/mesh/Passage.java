@@ -2,7 +2,6 @@ package io.dunlin.node.mesh;
 
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
-import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.SocketHost;
 import java.nio.ByteBuffer;
 
@@ -18,6 +17,6 @@ record Passage(HostSockets sockets, SocketHost overlay, BufferBudget budget, Byt
     private static final int LONGEST_ANSWER = 1 << 13;
 
     Passage(HostSockets sockets, SocketHost overlay) {
-        this(sockets, overlay, overlay.withTcp(TcpStack::budget), ByteBuffer.allocate(LONGEST_ANSWER));
+        this(sockets, overlay, overlay.budget(), ByteBuffer.allocate(LONGEST_ANSWER));
     }
 }

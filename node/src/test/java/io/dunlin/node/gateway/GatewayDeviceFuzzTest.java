@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.host.HostSockets;
+import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Cidr;
@@ -61,9 +62,10 @@ class GatewayDeviceFuzzTest {
         var errors = new ErrorLog("fuzzed");
         var reach = new Reach(GatewayRules.DEFAULT.closePort(4789));
         reach.opened(new Vni(4096), List.of(Cidr.parse("10.0.0.0/24"), Cidr.parse("fd00::/64")));
+        var budget = BufferBudget.ofHeap();
         var sockets = new HostSockets(() -> 0, errors);
         try (var batch = new PacketBatch(1, 65_535)) {
-            var gateway = new NetworkGateway("backend", MTU, reach, sockets, NO_PINGS, () -> 0, new Random(1));
+            var gateway = new NetworkGateway("backend", MTU, reach, sockets, budget, NO_PINGS, () -> 0, new Random(1));
             gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6));
             var in = ByteBuffer.wrap(data);
             while (in.remaining() > LEAST) {
@@ -78,6 +80,7 @@ class GatewayDeviceFuzzTest {
         sockets.close();
         sockets.run(); // ends at once
         assertThat(errors.snapshot()).isEmpty();
+        assertThat(budget.used()).as("memory that was not released").isZero();
     }
 
     private static void send(NetworkGateway gateway, PacketBatch batch, int how, byte[] packet) {

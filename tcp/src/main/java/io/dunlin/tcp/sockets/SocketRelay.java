@@ -31,6 +31,9 @@ public final class SocketRelay {
     /** The heap taken by the relay, its owner, the channel and its selection key, in bytes. */
     private static final int OBJECTS = 1100;
 
+    private static final int MIN_OFFER = 1 << 14;
+    private static final int MAX_OFFER = 1 << 20;
+
     private static final int NOT_PEEKED = -1;
 
     private final SocketHost host;
@@ -51,6 +54,9 @@ public final class SocketRelay {
 
     /** How much of the last peek the socket has taken. It is skipped when the host's lock is next held, which saves taking the lock once more. */
     private int delivered = NOT_PEEKED;
+
+    /** The most to offer the socket at once. It follows what the socket takes, since the rest is copied in vain. */
+    private int offer = MAX_OFFER;
 
     /** Whether the socket took less than it was offered, and has not become ready since. */
     private boolean isSocketFull;
@@ -165,6 +171,7 @@ public final class SocketRelay {
             }
             delivered = send(ByteBuffer.wrap(buffer, 0, bytes));
             isSocketFull = delivered < bytes;
+            offer = isSocketFull ? Math.max(MIN_OFFER, delivered) : Math.min(MAX_OFFER, offer + delivered / 2);
             if (isSocketFull || isReadOut) {
                 return false;
             }
@@ -186,13 +193,14 @@ public final class SocketRelay {
         host.lock();
         try {
             skipDelivered(connection);
-            int bytes = connection.peek(buffer, 0, isSocketFull ? 0 : buffer.length);
+            int wanted = isSocketFull ? 0 : Math.min(offer, buffer.length);
+            int bytes = connection.peek(buffer, 0, wanted);
             boolean isClosed = connection.state() == TcpState.CLOSED;
             // In one look: an end that comes between two would pass for a break
             if (bytes == 0 && isClosed && connection.available() == 0) {
                 throw broken();
             }
-            isReadOut = bytes < buffer.length && !connection.isEnded() && !isClosed;
+            isReadOut = bytes < wanted && !connection.isEnded() && !isClosed;
             return bytes;
         } finally {
             host.unlock();
