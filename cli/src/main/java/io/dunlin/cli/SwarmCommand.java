@@ -107,10 +107,12 @@ final class SwarmCommand extends CommandGroup {
     @Command(
             name = "join",
             description =
-                    "Has a running node join a swarm, as a worker or as a manager: the token says which. \"swarm join-token\" prints it on a manager.",
+                    "Has a running node join a swarm, as a worker or as a manager: the token says which. \"swarm join-token\" prints it on a manager."
+                            + " On a node that is already a member it needs no token, and only updates where the managers are.",
             footer = {
                 "  overlay-node swarm join --token SWMTKN-1-… 192.168.99.100:2377",
                 "  overlay-node swarm join --token-file /run/secrets/token manager1 manager2",
+                "  overlay-node swarm join 10.1.0.100               the managers have new addresses",
                 "  ssh manager1 overlay-node swarm join-token -q worker | overlay-node swarm join --token-file - manager1"
             })
     static final class Join extends Question {
@@ -136,17 +138,14 @@ final class SwarmCommand extends CommandGroup {
                 description = "Where a manager is reached; of several one has to answer.")
         private List<String> managers = new ArrayList<>();
 
-        private String text = "";
+        private @Nullable String text;
 
         @Override
         void check() {
-            if ((token == null) == (tokenFile == null)) {
-                throw new BadInput(
-                        token == null
-                                ? "a token is missing: --token or --token-file (\"overlay-node swarm join-token worker\" prints it on a manager)"
-                                : "both --token and --token-file are given: keep one");
+            if (token != null && tokenFile != null) {
+                throw new BadInput("both --token and --token-file are given: keep one");
             }
-            text = token != null ? token : JoinTokenText.read(Objects.requireNonNull(tokenFile));
+            text = tokenFile == null ? token : JoinTokenText.read(tokenFile);
         }
 
         @Override
@@ -156,7 +155,8 @@ final class SwarmCommand extends CommandGroup {
             addresses.addTo(request);
             SwarmReply swarm = node.ask(
                     request, SwarmReply.class, () -> say("the node is still joining (Ctrl-C ends this command alone)"));
-            return new Answer(swarm, List.of("This node joined a swarm as a " + swarm.role() + "."));
+            String done = text == null ? "This node found its swarm again, as a " : "This node joined a swarm as a ";
+            return new Answer(swarm, List.of(done + swarm.role() + "."));
         }
     }
 
@@ -222,8 +222,8 @@ final class SwarmCommand extends CommandGroup {
     @Command(
             name = "restore",
             description =
-                    "Begins again with a swarm that a backup has, on any host, with this node as its manager. Nodes that are left find it where a manager"
-                            + " was; others join anew.",
+                    "Begins again with a swarm that a backup has, on any host, with this node as its manager. Surviving nodes find it if it has a former"
+                            + " manager's address; otherwise run \"swarm join\" with the new address on each.",
             footer = {"  overlay-node swarm restore --advertise-addr eth0 /var/backups/swarm.backup"})
     static final class Restore extends Question {
         @Mixin
@@ -253,7 +253,8 @@ final class SwarmCommand extends CommandGroup {
     static final class Leave extends Question {
         @Option(
                 names = {"-f", "--force"},
-                description = "Also if it is a manager, or if no manager hears of it.")
+                description =
+                        "Also if it is a manager, even if the swarm would lose its quorum, or if no manager hears of it.")
         private boolean isForced;
 
         @Override

@@ -150,7 +150,6 @@ class CommandLineTest {
                 "ipam reclaim host3 --control /nonexistent",
                 "swarm",
                 "swarm init --control /nonexistent.sock",
-                "swarm join 192.0.2.1",
                 "swarm join --token a",
                 "swarm join --token a --token-file b 192.0.2.1",
                 "swarm join --token-file /nonexistent 192.0.2.1",

@@ -98,11 +98,39 @@ public final class SwarmNode implements AutoCloseable {
     public static SwarmNode join(SwarmConfig config, String token, String... managers) throws IOException {
         requireNone(config);
         JoinToken parsed = JoinToken.parse(token);
-        List<InetSocketAddress> at = Arrays.stream(managers)
+        List<InetSocketAddress> at = addresses(managers);
+        return begin(config, host -> Memberships.join(setup(config, host), config.reachedAt(), parsed, at));
+    }
+
+    private static List<InetSocketAddress> addresses(String... managers) {
+        return Arrays.stream(managers)
                 .map(text -> HostPort.parse(text, SwarmConfig.MANAGER_PORT))
                 .map(each -> new InetSocketAddress(each.host(), each.port()))
                 .toList();
-        return begin(config, host -> Memberships.join(setup(config, host), config.reachedAt(), parsed, at));
+    }
+
+    /**
+     * Resumes in a swarm whose managers have new addresses. The node keeps its identity, role, labels and addresses.
+     *
+     * @param managers {@code ADDRESS[:PORT]}, of which one has to answer. It may be this node's own, if it is a manager
+     * @throws IOException if the directory is of no swarm, no manager of that swarm answers, or the managers do not know
+     *     this node
+     */
+    public static SwarmNode rejoin(SwarmConfig config, String... managers) throws IOException {
+        if (!isThere(config)) {
+            throw new IOException(config.directory() + " is of no swarm: join one with a token");
+        }
+        List<InetSocketAddress> at = addresses(managers);
+        return begin(config, host -> {
+            Membership membership = Memberships.resume(setup(config, host), config.reachedAt());
+            try {
+                membership.findManagers(at);
+                return membership;
+            } catch (IOException | RuntimeException e) {
+                membership.close();
+                throw e;
+            }
+        });
     }
 
     /** Goes on in the swarm that the node's directory is of. No manager is needed for what the node had. Empty: there is none yet. */
@@ -124,7 +152,7 @@ public final class SwarmNode implements AutoCloseable {
     /** Begins again with a swarm of which a {@linkplain #backup backup} is left, on any host. */
     public static SwarmNode restore(SwarmConfig config, Path backup) throws IOException {
         requireNone(config);
-        Backup read = Backup.read(Files.readAllBytes(backup));
+        Backup read = Backup.read(backup);
         return begin(config, host -> Memberships.restore(setup(config, host), config.reachedAt(), read));
     }
 
@@ -163,10 +191,13 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     private static OverlayPart start(SwarmConfig config, Host host, Membership membership) throws IOException {
-        SwarmGossip gossip = SwarmGossip.of(membership);
         var node = config.node().keys().ringFile() == null
-                ? config.node().keys(config.node().keys().ringFile(SwarmSettings.ring(config.directory())))
+                ? config.node()
+                        .keys(config.node()
+                                .keys()
+                                .ringFile(SwarmSettings.usableRing(config.directory(), config.news())))
                 : config.node();
+        SwarmGossip gossip = SwarmGossip.of(membership);
         try {
             String dataPath = String.valueOf(node.dataPath());
             var complete = SwarmSettings.complete(node, membership, gossip.config(dataPath, config.reachedAt()));
@@ -273,6 +304,7 @@ public final class SwarmNode implements AutoCloseable {
      */
     public void leave(boolean isForced) throws IOException {
         Place left = requirePlace();
+        overlay.node().drainSockets(); // Peers drop this node's packets once it has left.
         left.membership().leave(isForced);
         close();
         Files.deleteIfExists(SwarmSettings.ring(left.directory()));

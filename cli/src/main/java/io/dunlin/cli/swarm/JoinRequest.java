@@ -9,8 +9,9 @@ import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 
-/** Joins a swarm with a token. */
+/** Joins a swarm with a token. On a node that is already a member, it only updates where the managers are. */
 record JoinRequest(SwarmHost host) implements Request {
     @Override
     public String name() {
@@ -27,7 +28,8 @@ record JoinRequest(SwarmHost host) implements Request {
         var fields = new RequestFields(
                 request, "ask", "token", "managers", "advertise", "listen", "dataPath", "dataPathPort");
         try {
-            JoinToken token = JoinToken.parse(fields.required("token"));
+            Optional<JoinToken> token =
+                    Optional.ofNullable(fields.text("token")).map(JoinToken::parse);
             List<InetSocketAddress> managers = fields.texts("managers").stream()
                     .map(text -> HostPort.parse(text, SwarmPlace.PORT))
                     .map(at -> new InetSocketAddress(at.host(), at.port()))
@@ -35,7 +37,14 @@ record JoinRequest(SwarmHost host) implements Request {
             if (managers.isEmpty()) {
                 throw new BadInput("\"managers\" is missing: the address of one, like 192.168.99.100:2377");
             }
-            host.join(SwarmPlace.choose(fields), token, managers);
+            if (host.isMember()) {
+                host.findManagers(SwarmPlace.isGiven(fields) ? SwarmPlace.choose(fields) : null, managers);
+            } else if (token.isPresent()) {
+                host.join(SwarmPlace.choose(fields), token.get(), managers);
+            } else {
+                throw new BadInput("a token is missing: --token or --token-file"
+                        + " (\"overlay-node swarm join-token worker\" prints it on a manager)");
+            }
         } catch (IllegalArgumentException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);
         }

@@ -5,6 +5,7 @@ import io.dunlin.cli.control.Request;
 import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.cli.outcome.OneLine;
 import io.dunlin.cluster.identity.JoinToken;
+import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.manager.Backup;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
@@ -34,6 +35,9 @@ public final class SwarmHost implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration LOOK = Duration.ofMillis(500);
+
+    private static final String ALREADY_MEMBER =
+            "this node is already part of a swarm: \"overlay-node swarm leave\" leaves it, to begin or join another one";
 
     private final String name;
     private final Path directory;
@@ -99,7 +103,7 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     private Membership.Setup setup(SwarmPlace place) {
-        HostPort listen = HostPort.parse(place.listen(), SwarmPlace.PORT);
+        HostPort listen = place.listenNow();
         return new Membership.Setup(
                 name, directory, new InetSocketAddress(listen.host(), listen.port()), host, PATIENCE);
     }
@@ -114,7 +118,8 @@ public final class SwarmHost implements AutoCloseable {
             SwarmPlace place = SwarmPlace.read(directory);
             Membership membership = Memberships.resume(setup(place), place.advertiseNow());
             if (membership.news().isEmpty()) {
-                lines.accept("node " + name + " waits for the managers of its swarm, of whom it has not heard yet");
+                lines.accept("node " + name + " waits for the managers of its swarm, of whom it has not heard yet: "
+                        + directory.resolve("node/news") + " is missing or damaged, and they send it again");
             }
             while (membership.news().isEmpty()) {
                 host.pause(LOOK);
@@ -130,7 +135,7 @@ public final class SwarmHost implements AutoCloseable {
                 host,
                 place,
                 SwarmGossip.of(membership),
-                SwarmSettings.ring(directory),
+                SwarmSettings.usableRing(directory, lines),
                 new HostTasks(membership, host, directory));
         lines.accept("node " + news.view().name() + " (" + membership.node() + ") is part of swarm "
                 + news.view().swarm() + (news.view().seat() > 0 ? ", as a manager" : ""));
@@ -140,8 +145,7 @@ public final class SwarmHost implements AutoCloseable {
 
     private void requireNone() {
         if (swarm != null) {
-            throw new BadInput(
-                    "this node is already part of a swarm: \"overlay-node swarm leave\" leaves it, to begin or join another one");
+            throw new BadInput(ALREADY_MEMBER);
         }
     }
 
@@ -159,7 +163,7 @@ public final class SwarmHost implements AutoCloseable {
         requireNone();
         Backup backup;
         try {
-            backup = Backup.read(Files.readAllBytes(file));
+            backup = Backup.read(file);
         } catch (IOException e) {
             throw new BadInput("cannot restore " + file + ": " + OneLine.reason(e), e);
         }
@@ -185,6 +189,35 @@ public final class SwarmHost implements AutoCloseable {
         node.restart("it is in a swarm now");
     }
 
+    boolean isMember() {
+        return swarm != null;
+    }
+
+    /**
+     * Finds the managers of the host's own swarm at new addresses. The node keeps its identity, role and labels.
+     *
+     * @param place the host's own new addresses; null keeps them
+     */
+    synchronized void findManagers(@Nullable SwarmPlace place, List<InetSocketAddress> managers) throws IOException {
+        SwarmNode now = requireNode();
+        List<InetSocketAddress> before = now.membership().managers();
+        try {
+            now.membership().findManagers(managers);
+        } catch (Refused e) {
+            throw new BadInput(String.valueOf(e.getMessage()), e);
+        } catch (IOException e) {
+            throw new BadInput(ALREADY_MEMBER + ". No manager of its own swarm answers there: " + e.getMessage(), e);
+        }
+        boolean hasMoved = place != null && !place.equals(now.place());
+        if (place != null && hasMoved) {
+            place.write(directory);
+            swarm = new SwarmNode(now.membership(), host, place, now.gossip(), now.ring(), now.tasks());
+        }
+        if (hasMoved || !before.equals(now.membership().managers())) {
+            node.restart("its swarm has new addresses"); // Gossip takes its seeds when it starts.
+        }
+    }
+
     private void enter(Membership membership, SwarmPlace place) throws IOException {
         try {
             place.write(directory);
@@ -207,7 +240,7 @@ public final class SwarmHost implements AutoCloseable {
     /** Goes on alone as the manager of its swarm, as the others are lost for good. */
     synchronized void goOnAlone() throws IOException {
         SwarmNode now = requireNode();
-        var _ = now.membership().requireManager();
+        now.membership().requireManagerLog();
         now.gossip().close();
         now.membership().close();
         swarm = null;

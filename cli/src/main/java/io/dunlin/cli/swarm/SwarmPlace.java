@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,12 @@ record SwarmPlace(
             var _ = address(dataPath);
         }
         return new SwarmPlace(VERSION, address, device, listening.toString(), dataPath, port == null ? 0 : port);
+    }
+
+    /** Whether a request has any of the addresses that {@link #choose} reads. */
+    static boolean isGiven(RequestFields fields) {
+        return Stream.of("advertise", "listen", "dataPath").anyMatch(field -> fields.text(field) != null)
+                || fields.whole("dataPathPort") != null;
     }
 
     private static HostPort parse(String option, String text) {
@@ -139,14 +146,23 @@ record SwarmPlace(
         return InterfaceAddress.find(device).map(IpAddress::toString).orElse(advertise);
     }
 
+    /** Where a manager listens now. One that was bound to the advertised address follows it to the next. */
+    HostPort listenNow() {
+        HostPort given = HostPort.parse(listen, PORT);
+        return given.host().equals(advertise) ? new HostPort(advertiseNow(), given.port()) : given;
+    }
+
     /** What the node's data path sits on: an interface where there is one, so that it is followed to its next address. */
     String dataPathPlace() {
-        return dataPath != null ? dataPath : device == null || device.equals("lo") ? advertise : device;
+        if (dataPath != null && !dataPath.equals(advertise)) {
+            return dataPath;
+        }
+        return device == null || device.equals("lo") ? advertise : device;
     }
 
     static SwarmPlace read(Path directory) throws IOException {
         try (var files = new DiskFiles(directory)) {
-            byte[] kept = files.read(FILE).orElseThrow(() -> new IOException(directory.resolve(FILE) + " is missing"));
+            byte[] kept = files.read(FILE).orElseThrow(() -> new IllegalArgumentException("it is missing"));
             SwarmPlace place = JSON.readValue(new String(kept, StandardCharsets.UTF_8), SwarmPlace.class);
             if (place == null) {
                 throw new IllegalArgumentException("it has nothing");
@@ -163,7 +179,9 @@ record SwarmPlace(
     private static IOException damaged(Path directory, String why, Exception cause) {
         return new IOException(
                 directory.resolve(FILE) + " is damaged (" + why
-                        + "): it says where this host is in its swarm. Put it back as it was, or remove the directory, \"node rm\" this node on a manager, and join anew",
+                        + "): it says where this host is in its swarm. Put it back as it was, or write it again"
+                        + " with this host's address and interface: {\"version\":1,\"advertise\":\"192.168.99.101\","
+                        + "\"device\":\"eth0\",\"listen\":\"0.0.0.0:2377\"}",
                 cause);
     }
 

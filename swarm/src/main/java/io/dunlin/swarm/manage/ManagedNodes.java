@@ -110,10 +110,6 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
                 Instant.ofEpochMilli(entry.sinceMillis()));
     }
 
-    SwarmMember setRole(String name, SwarmRole wanted) throws IOException {
-        return setRole(name, wanted, false);
-    }
-
     SwarmMember setRole(String name, SwarmRole wanted, boolean isForced) throws IOException {
         Agreement manager = part.requireManager();
         Role role = Role.valueOf(wanted.name());

@@ -1,0 +1,165 @@
+package io.dunlin.cluster.manager;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Role;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node keeps following its managers through full disks, damaged files and new addresses, and says what is wrong. */
+class WorkerRecoveryTest {
+    private static final List<String> FILES = List.of("news", "managers", "level", "credentials.pem");
+
+    @TempDir
+    private Path directory;
+
+    private LocalHosts hosts;
+    private Membership first;
+
+    @BeforeEach
+    void found() throws IOException {
+        hosts = new LocalHosts(directory, "127.78.38");
+        first = hosts.found("m1", 1);
+        assertThat(first.change(new Command.CreateNetwork(NetworkEntry.of("n", "backend"))))
+                .isEqualTo(Outcome.DONE);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        hosts.close();
+    }
+
+    private Membership join(String name, int place, Role role) throws IOException {
+        Membership node = hosts.join(name, place, first.requireManager().token(role), first);
+        await(() -> node.news().isPresent());
+        return node;
+    }
+
+    private List<InetSocketAddress> at(int place) {
+        return List.of(new InetSocketAddress(hosts.at(place), LocalHosts.PORT));
+    }
+
+    private static int endpoints(Membership node) {
+        return node.news().orElseThrow().view().endpoints().size();
+    }
+
+    private static void attach(Membership node, String endpoint) throws IOException {
+        int before = endpoints(node);
+        assertThat(node.change(new Command.Attach("n", node.node(), endpoint, List.of())))
+                .isEqualTo(Outcome.DONE);
+        await(node::trouble, () -> endpoints(node) > before);
+    }
+
+    /** A directory in the place of the temporary file makes every write fail, also for root. */
+    private Path obstacle(String file) {
+        return directory.resolve("w/node/" + file + ".new/full");
+    }
+
+    private void fillDisk() throws IOException {
+        for (String file : FILES) {
+            Files.createDirectories(obstacle(file));
+        }
+    }
+
+    private void makeRoom() throws IOException {
+        for (String file : FILES) {
+            Files.delete(obstacle(file));
+        }
+    }
+
+    @Test
+    void aNodeOnAFullDiskFollowsItsManagersAndCatchesUpOnWriting() throws IOException {
+        Membership before = join("w", 2, Role.WORKER);
+        attach(before, "stored");
+        before.close();
+        fillDisk();
+
+        Membership worker = hosts.resume("w", 2);
+        assertThat(endpoints(worker)).isEqualTo(1);
+        attach(worker, "in-memory");
+        assertThat(worker.trouble()).contains("cannot write " + directory.resolve("w/node/news"));
+
+        makeRoom();
+        await(worker::trouble, () -> worker.trouble().isEmpty());
+        hosts.close();
+        assertThat(endpoints(hosts.resume("w", 2))).isEqualTo(2);
+    }
+
+    @Test
+    void aCaRotationWaitsForANodeThatCannotStoreItsNewCertificate() throws IOException {
+        Membership worker = join("w", 2, Role.WORKER);
+        fillDisk();
+        first.requireManager().replaceRoot();
+
+        await(worker::trouble, () -> worker.trouble().contains("cannot renew this node's certificate"));
+        attach(worker, "meanwhile");
+        assertThat(first.requireManager().uncertified()).contains("w");
+
+        makeRoom();
+        await(worker::trouble, () -> worker.news().orElseThrow().view().roots().size() == 1);
+    }
+
+    @Test
+    void aNodeThatHasLostTheManagersAddressesSaysSoAndIsToldAgain() throws IOException {
+        join("w", 2, Role.WORKER).close();
+        Files.writeString(directory.resolve("w/node/managers"), "");
+
+        Membership worker = hosts.resume("w", 2);
+        await(worker::trouble, () -> worker.trouble().contains("swarm join MANAGER"));
+        worker.findManagers(at(1));
+        await(worker::trouble, () -> worker.trouble().isEmpty());
+    }
+
+    @Test
+    void damagedCredentialsAreNamedWithARemedyThatWorks() throws IOException {
+        join("w", 2, Role.WORKER);
+        hosts.close();
+        Path ofWorker = Files.writeString(directory.resolve("w/node/credentials.pem"), "");
+        Path ofManager = Files.writeString(directory.resolve("m1/node/credentials.pem"), "garbage");
+        Path spare = directory.resolve("m1/manager/credentials.pem");
+
+        assertThatThrownBy(() -> hosts.resume("w", 2)).hasMessageContainingAll(ofWorker + " is damaged", "join again");
+        assertThatThrownBy(() -> hosts.resume("m1", 1))
+                .hasMessageContainingAll(ofManager + " is damaged", "copy " + spare);
+
+        Files.copy(spare, ofManager, StandardCopyOption.REPLACE_EXISTING);
+        attach(hosts.resume("m1", 1), "web");
+    }
+
+    @Test
+    void threeManagersThatAllMoveFindEachOtherThroughOne() throws IOException {
+        Membership second = join("m2", 2, Role.MANAGER);
+        Membership third = join("m3", 3, Role.MANAGER);
+        for (Membership each : List.of(first, second, third)) {
+            await(() -> each.manager()
+                    .filter(manager -> manager.quorum().voting().size() == 3)
+                    .isPresent());
+        }
+        hosts.close();
+
+        Membership m1 = hosts.resume("m1", 11);
+        Membership m2 = hosts.resume("m2", 12);
+        Membership m3 = hosts.resume("m3", 13);
+        m2.findManagers(at(11));
+        m3.findManagers(at(11));
+
+        attach(m3, "web");
+        await(() -> m2.find(m3.node()).stream().toList().equals(at(13)));
+        m1.close();
+        attach(m2, "db");
+        assertThat(List.of(m2.node(), m3.node())).containsExactly(second.node(), third.node());
+    }
+}
