@@ -29,7 +29,7 @@ final class SwarmAllocations implements Allocations {
         final Map<IpAddress, String> owners = new HashMap<>();
         final Set<IpAddress> vips = new HashSet<>();
 
-        /** Has a key for each node with an address in the network. */
+        /** Every node with an address in the network is a key, even if it has no task. */
         final Map<String, Set<String>> servicesByNode = new HashMap<>();
 
         /** A value is empty if this version cannot read the service's settings. */
