@@ -188,7 +188,7 @@ final class Containers {
         return List.copyOf(troubles);
     }
 
-    /** Docker waits for the driver during this call, so whatever is done now precedes the container's program. */
+    /** Docker waits for the driver during this call, so a DNS proxy that starts now precedes the container's program. */
     void prepare(Attachment joined) {
         dns.prepare(joined.sandbox());
     }
