@@ -31,7 +31,7 @@ final class NodeMeters {
     private static final List<String> NETWORK = List.of("network");
 
     /** In the order in which they are shown. */
-    static final List<Meter<Reading>> ALL = Stream.of(node(), stages(), cluster(), networks(), services(), keys())
+    static final List<Meter<Reading>> ALL = Stream.of(node(), tcpMemory(), stages(), cluster(), networks(), services(), keys())
             .flatMap(List::stream)
             .toList();
 
@@ -78,6 +78,34 @@ final class NodeMeters {
                         (now, series) -> series.add(now.stats().errors().values().stream()
                                 .mapToLong(Long::longValue)
                                 .sum())));
+    }
+
+    private static List<Meter<Reading>> tcpMemory() {
+        return List.of(
+                Meter.gauge(
+                        "dunlin_tcp_memory_used_bytes",
+                        "bytes",
+                        "The memory that the node's own TCP connections hold.",
+                        NONE,
+                        (now, series) -> series.add(now.node().bufferBudget().used())),
+                Meter.gauge(
+                        "dunlin_tcp_memory_limit_bytes",
+                        "bytes",
+                        "The memory budget of the node's own TCP connections.",
+                        NONE,
+                        (now, series) -> series.add(now.node().bufferBudget().limit())),
+                Meter.counter(
+                        "dunlin_tcp_refused_connections",
+                        "",
+                        "Connections and UDP flows that were refused because the memory budget was exhausted.",
+                        NONE,
+                        (now, series) -> series.add(now.node().bufferBudget().refusedConnections())),
+                Meter.counter(
+                        "dunlin_tcp_evicted_connections",
+                        "",
+                        "Stalled connections that were reset to free memory for others.",
+                        NONE,
+                        (now, series) -> series.add(now.node().bufferBudget().evictedConnections())));
     }
 
     /** What the stages count, each under its own name. */
