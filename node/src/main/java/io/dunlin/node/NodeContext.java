@@ -90,6 +90,7 @@ final class NodeContext {
             IpAddress dataPath,
             IpAddress reachedAt,
             GatewayRules gatewayRules,
+            BufferBudget bufferBudget,
             int underlayMtu,
             Platform platform,
             LongSupplier nanoClock,
@@ -106,7 +107,7 @@ final class NodeContext {
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
         this.entropy = entropy;
-        this.bufferBudget = BufferBudget.ofHeap();
+        this.bufferBudget = bufferBudget;
         this.errors = new ErrorLog(config.name(), nanoClock);
         var refusals = new Refusals(config.name());
         this.services =

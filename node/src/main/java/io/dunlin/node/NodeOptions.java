@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -12,21 +13,25 @@ import org.jspecify.annotations.Nullable;
  * break programs that take a record apart.
  */
 public final class NodeOptions {
-    public static final NodeOptions DEFAULT = new NodeOptions(null, GatewayRules.DEFAULT, Duration.ofSeconds(5));
+    public static final NodeOptions DEFAULT = new NodeOptions(null, GatewayRules.DEFAULT, Duration.ofSeconds(5), 0);
 
     private final @Nullable IpAddress advertise;
     private final GatewayRules gateway;
     private final Duration drainTimeout;
 
-    private NodeOptions(@Nullable IpAddress advertise, GatewayRules gateway, Duration drainTimeout) {
+    /** In bytes; 0 selects the default. */
+    private final long bufferLimit;
+
+    private NodeOptions(@Nullable IpAddress advertise, GatewayRules gateway, Duration drainTimeout, long bufferLimit) {
         this.advertise = advertise;
         this.gateway = gateway;
         this.drainTimeout = drainTimeout;
+        this.bufferLimit = bufferLimit;
     }
 
     /** Says which addresses beyond the overlay workloads reach, as far as {@link EndpointOptions#gateway} lets them. */
     public NodeOptions gateway(GatewayRules rules) {
-        return new NodeOptions(advertise, rules, drainTimeout);
+        return new NodeOptions(advertise, rules, drainTimeout, bufferLimit);
     }
 
     public GatewayRules gateway() {
@@ -44,11 +49,26 @@ public final class NodeOptions {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("drain timeout must not be negative: " + timeout);
         }
-        return new NodeOptions(advertise, gateway, timeout);
+        return new NodeOptions(advertise, gateway, timeout, bufferLimit);
     }
 
     public Duration drainTimeout() {
         return drainTimeout;
+    }
+
+    /**
+     * Limits the heap that all TCP connections of the node hold together: those of sockets, published ports and gateways. The default is half of the JVM's maximum heap, which is too
+     * much if several busy nodes share a JVM.
+     *
+     * @param bytes from 256 KiB to 1 TiB
+     * @throws IllegalArgumentException if the value is outside that range
+     */
+    public NodeOptions bufferLimit(long bytes) {
+        return new NodeOptions(advertise, gateway, drainTimeout, new BufferBudget(bytes).limit());
+    }
+
+    BufferBudget newBufferBudget() {
+        return bufferLimit == 0 ? BufferBudget.ofHeap() : new BufferBudget(bufferLimit);
     }
 
     /** Has other nodes send to this address, which a one-to-one NAT translates to the data path's own. They see it as the sender. */
@@ -59,7 +79,7 @@ public final class NodeOptions {
             throw new IllegalArgumentException(
                     "the data path cannot be reached at " + parsed + ": give the address of one host to advertise");
         }
-        return new NodeOptions(parsed, gateway, drainTimeout);
+        return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit);
     }
 
     /** The rules of a node's gateways, with the ports closed by which it talks to other nodes. */
@@ -109,17 +129,18 @@ public final class NodeOptions {
         return other instanceof NodeOptions that
                 && Objects.equals(advertise, that.advertise)
                 && gateway.equals(that.gateway)
-                && drainTimeout.equals(that.drainTimeout);
+                && drainTimeout.equals(that.drainTimeout)
+                && bufferLimit == that.bufferLimit;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(advertise, gateway, drainTimeout);
+        return Objects.hash(advertise, gateway, drainTimeout, bufferLimit);
     }
 
     @Override
     public String toString() {
         return "advertise " + (advertise == null ? "nothing" : advertise) + ", gateway " + gateway + ", drain timeout "
-                + drainTimeout;
+                + drainTimeout + (bufferLimit == 0 ? "" : ", buffer limit " + bufferLimit);
     }
 }

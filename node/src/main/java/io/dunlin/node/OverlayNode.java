@@ -137,6 +137,7 @@ public final class OverlayNode implements AutoCloseable {
                     dataPath,
                     reachedAt,
                     options.gatewayOf(config),
+                    options.newBufferBudget(),
                     underlayMtu,
                     platform,
                     nanoClock,
