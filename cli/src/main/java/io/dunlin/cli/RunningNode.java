@@ -127,6 +127,7 @@ final class RunningNode implements AutoCloseable {
         reload.networks().start();
         Belonging.Care care = belonging.attend(node, reload.networks(), plan, steps);
         parts.push(care::close);
+        node.health().include(() -> Troubles.asProblems(desk.troubles()));
         node.health().include(() -> Troubles.asProblems(care.troubles()));
         var requests = new ArrayList<>(Requests.of(node, reload, mayReveal));
         requests.addAll(care.requests());

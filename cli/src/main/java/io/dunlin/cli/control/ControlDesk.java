@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class ControlDesk implements AutoCloseable {
     private final Path path;
     private final List<Request> own;
-    private @Nullable ControlServer server; // under this
+    private volatile @Nullable ControlServer server; // written under this
 
     /**
      * Nothing listens before the first {@link #serve}.
@@ -72,6 +72,12 @@ public final class ControlDesk implements AutoCloseable {
             throw new BadInput("the node is starting: ask again in a moment");
         }
         return now.ask(question);
+    }
+
+    /** Returns the internal errors that requests have met repeatedly and recently, one line each. */
+    public List<String> troubles() {
+        ControlServer now = server;
+        return now == null ? List.of() : now.troubles();
     }
 
     @Override
