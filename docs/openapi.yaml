@@ -357,13 +357,13 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
   /swarm-join:
     post:
-      summary: "Joins a swarm"
+      summary: "Joins a swarm. On a member it needs no token, and updates where the managers are"
       requestBody:
         content:
           application/json:
             schema:
               type: object
-              required: [token, managers]
+              required: [managers]
               properties:
                 token: {type: string}
                 managers: {type: array, items: {type: string}}
@@ -471,6 +471,7 @@ paths:
                 availability: {type: string}
                 labels: {$ref: '#/components/schemas/Labels'}
                 withoutLabels: {type: array, items: {type: string}}
+                force: {type: boolean}
       responses:
         '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Nodes'}}}}
         default: {$ref: '#/components/responses/Refused'}
@@ -512,7 +513,12 @@ components:
         certificates: {type: array, items: {type: string}}
         waitsFor: {type: array, items: {type: string}}
         certificateSeconds: {type: integer}
-    Nodes: {type: object, properties: {nodes: {type: array, items: {$ref: '#/components/schemas/Node'}}}}
+    Nodes:
+      type: object
+      properties:
+        nodes: {type: array, items: {$ref: '#/components/schemas/Node'}}
+        problems: {type: array, items: {$ref: '#/components/schemas/Problem'}}
+    Problem: {type: object, properties: {kind: {type: string}, subject: {type: string}, detail: {type: string}}}
     Networks: {type: object, properties: {networks: {type: array, items: {$ref: '#/components/schemas/Network'}}}}
     Endpoints: {type: object, properties: {endpoints: {type: array, items: {$ref: '#/components/schemas/Endpoint'}}}}
     Services: {type: object, properties: {services: {type: array, items: {$ref: '#/components/schemas/Service'}}}}

@@ -31,7 +31,8 @@ final class NodeMeters {
     private static final List<String> NETWORK = List.of("network");
 
     /** In the order in which they are shown. */
-    static final List<Meter<Reading>> ALL = Stream.of(node(), tcpMemory(), stages(), cluster(), networks(), services(), keys())
+    static final List<Meter<Reading>> ALL = Stream.of(
+                    node(), tcpMemory(), stages(), cluster(), networks(), services(), keys())
             .flatMap(List::stream)
             .toList();
 
