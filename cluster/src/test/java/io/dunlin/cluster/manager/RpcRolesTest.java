@@ -288,10 +288,16 @@ class RpcRolesTest {
                 new Command.RemoveNode(manager.node(), true),
                 new Command.Attach("a", manager.node(), "web", List.of()),
                 new Command.Attach("a", node, "x".repeat(900_000), List.of()),
-                new Command.Attach("unknown", node, "web", List.of()),
                 new Command.Detach("x".repeat(900_000), node, "web"))) {
             assertThat(worker.change(command)).isInstanceOf(Outcome.Refused.class);
         }
         assertThat(manager.backup().index()).isEqualTo(before);
+
+        // The state would accept this one, as it does in old logs.
+        commit(new Command.RaiseLevel(ClusterState.OF_TASKS));
+        commit(new Command.CreateNetwork(NetworkEntry.of("b", "private").ingress()));
+        assertThat(worker.change(new Command.Attach("b", node, "ingress-other", List.of())))
+                .asString()
+                .contains("is not attachable");
     }
 }

@@ -1,0 +1,57 @@
+package io.dunlin.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.cli.control.ControlServer;
+import io.dunlin.cli.control.Request;
+import io.dunlin.cli.swarm.NodesReply;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NodeCommandTest {
+    /** Answers with one node of a role. */
+    private record Reply(String name, String role) implements Request {
+        @Override
+        public String form() {
+            return "{}";
+        }
+
+        @Override
+        public Answer answer(JsonNode request) {
+            return Answer.of(new NodesReply(
+                    List.of(new NodesReply.Node("id", "host2", false, "ready", "active", role, "", "", Map.of(), ""))));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "demote, worker, true",
+        "update --role worker, worker, true",
+        "rm --force, manager, true",
+        "rm, worker, false",
+        "promote, manager, false",
+        "update --availability drain, manager, false"
+    })
+    void takingAManagersRoleAdvisesRotatingTheRootCa(
+            String command, String role, boolean advises, @TempDir Path directory) throws IOException {
+        Path socket = directory.resolve("node.sock");
+        var out = new StringWriter();
+        var err = new StringWriter();
+        try (var _ =
+                ControlServer.start(List.of(new Reply("update-node", role), new Reply("remove-node", role)), socket)) {
+            String[] arguments = ("node " + command + " host2 --control " + socket).split(" ");
+            assertThat(Main.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments))
+                    .isZero();
+        }
+        assertThat(err.toString().contains("swarm ca --rotate")).isEqualTo(advises);
+        assertThat(out.toString()).contains("host2").doesNotContain("--rotate");
+    }
+}
