@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class NodeFile {
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** 250 years. The rotation counts in nanoseconds, which overflow after 292. */
-    private static final Duration MAX_KEY_INTERVAL = Duration.ofDays(91_250);
+    /** The rotation adds it to the current time in milliseconds, which must not overflow. */
+    private static final Duration MAX_KEY_INTERVAL = Duration.ofMillis(Long.MAX_VALUE / 2);
 
     private final String file;
     private final Function<String, IpAddress> interfaces;
