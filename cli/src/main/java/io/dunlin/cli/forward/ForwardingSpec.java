@@ -1,5 +1,6 @@
 package io.dunlin.cli.forward;
 
+import io.dunlin.cli.address.TypedAddress;
 import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.cli.outcome.OneLine;
 import io.dunlin.gossip.transport.HostPort;
@@ -47,7 +48,7 @@ public record ForwardingSpec(
         try {
             return text.matches("\\d{1,5}")
                     ? new HostPort(InetAddress.getLoopbackAddress().getHostAddress(), Integer.parseInt(text))
-                    : HostPort.parse(text, 0);
+                    : TypedAddress.parse(text, 0);
         } catch (IllegalArgumentException e) {
             throw new BadInput("\"" + field + "\" " + e.getMessage(), e);
         }

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.cli.forward;
+
+import org.jspecify.annotations.NullMarked;
