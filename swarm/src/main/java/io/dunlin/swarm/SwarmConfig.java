@@ -5,6 +5,7 @@ import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,19 +28,24 @@ public final class SwarmConfig {
     private final Consumer<String> news;
     private final List<TaskRunner> runners;
 
+    /** The options that do not follow from the other settings. */
+    private final NodeOptions tuning;
+
     private SwarmConfig(
             NodeConfig node,
             Path directory,
             @Nullable String advertise,
             HostPort listen,
             Consumer<String> news,
-            List<TaskRunner> runners) {
+            List<TaskRunner> runners,
+            NodeOptions tuning) {
         this.node = node;
         this.directory = directory;
         this.advertise = advertise;
         this.listen = listen;
         this.news = news;
         this.runners = List.copyOf(runners);
+        this.tuning = tuning;
     }
 
     /**
@@ -57,13 +63,14 @@ public final class SwarmConfig {
             throw new IllegalArgumentException("node \"" + node.name()
                     + "\" has gossip settings: in a swarm they come from the managers, leave them out");
         }
-        return new SwarmConfig(node, directory, null, new HostPort("0.0.0.0", MANAGER_PORT), _ -> {}, List.of());
+        return new SwarmConfig(
+                node, directory, null, new HostPort("0.0.0.0", MANAGER_PORT), _ -> {}, List.of(), NodeOptions.DEFAULT);
     }
 
     /** Has others reach this host at another address than the data path's: a router translates one to the other. */
     public SwarmConfig advertise(String address) {
         var _ = NodeOptions.DEFAULT.advertise(address); // checked here, and not when the node starts
-        return new SwarmConfig(node, directory, address, listen, news, runners);
+        return new SwarmConfig(node, directory, address, listen, news, runners, tuning);
     }
 
     /**
@@ -72,19 +79,30 @@ public final class SwarmConfig {
      * @param address {@code ADDRESS:PORT}, or an address alone. Default: {@code 0.0.0.0:2377}
      */
     public SwarmConfig listen(String address) {
-        return new SwarmConfig(node, directory, advertise, HostPort.parse(address, MANAGER_PORT), news, runners);
+        return new SwarmConfig(
+                node, directory, advertise, HostPort.parse(address, MANAGER_PORT), news, runners, tuning);
     }
 
     /** Hands on what happens, a line each, for people. On any thread. */
     public SwarmConfig news(Consumer<String> lines) {
-        return new SwarmConfig(node, directory, advertise, listen, lines, runners);
+        return new SwarmConfig(node, directory, advertise, listen, lines, runners, tuning);
     }
 
     /** Has the node run tasks of this runner's kind: {@link Swarm#createService} makes them. Without any it runs none. */
     public SwarmConfig runs(TaskRunner runner) {
         var all = new ArrayList<>(runners);
         all.add(runner);
-        return new SwarmConfig(node, directory, advertise, listen, news, all);
+        return new SwarmConfig(node, directory, advertise, listen, news, all, tuning);
+    }
+
+    /** Sets how long closing waits for the data of closed sockets, as {@link NodeOptions#drainTimeout(Duration)} does. */
+    public SwarmConfig drainTimeout(Duration timeout) {
+        return new SwarmConfig(node, directory, advertise, listen, news, runners, tuning.drainTimeout(timeout));
+    }
+
+    /** Limits the heap that the node's TCP connections hold together, as {@link NodeOptions#bufferLimit} does. */
+    public SwarmConfig bufferLimit(long bytes) {
+        return new SwarmConfig(node, directory, advertise, listen, news, runners, tuning.bufferLimit(bytes));
     }
 
     List<TaskRunner> runners() {
@@ -113,7 +131,7 @@ public final class SwarmConfig {
     }
 
     NodeOptions options() {
-        var options = NodeOptions.DEFAULT.gateway(GatewayRules.DEFAULT.closePort(listen.port()));
+        var options = tuning.gateway(GatewayRules.DEFAULT.closePort(listen.port()));
         return advertise == null ? options : options.advertise(advertise);
     }
 

@@ -152,6 +152,23 @@ class BlockingSocketsTest {
     }
 
     @Test
+    void anEphemeralPortThatIsBoundInAdvanceNeverCollidesWithAConnection() throws Exception {
+        // Among this many sockets, ports that are chosen blindly collide with a probability of more than 99 %.
+        var bound = new ArrayList<Socket>();
+        for (int i = 0; i < 500; i++) {
+            Socket socket = server.socketFactory().createSocket();
+            socket.bind(null);
+            bound.add(socket);
+            var _ = server.socketFactory().createSocket(InetAddress.getLoopbackAddress(), 80);
+            var _ = listener.accept();
+        }
+        for (Socket socket : bound) {
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), 80));
+            var _ = listener.accept();
+        }
+    }
+
+    @Test
     void theBacklogHoldsOneMoreThanWasAskedFor() throws Exception {
         for (int i = 0; i < 3; i++) {
             var _ = connect();

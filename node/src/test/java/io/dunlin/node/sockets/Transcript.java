@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Records operations, each with its result or the exact class of its exception. */
@@ -22,11 +23,15 @@ final class Transcript {
 
     /** Records the outcome of an operation, and returns whether it succeeded. */
     boolean call(String operation, Callable<? extends @Nullable Object> code) {
+        long start = System.nanoTime();
         try {
             lines.add(operation + " -> " + code.call());
             return true;
         } catch (Exception e) {
             lines.add(operation + " throws " + e.getClass().getSimpleName());
+            if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) >= LONG_MILLIS) {
+                throw new AssertionError("the last operation hangs:\n" + String.join("\n", lines), e);
+            }
             return false;
         }
     }

@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 
 /** Runs a seeded sequence of operations on some UDP sockets. Each datagram is received before the next one is sent, and goes only to a port that the scenario holds. */
 final class UdpScenario implements AutoCloseable {
@@ -48,6 +50,7 @@ final class UdpScenario implements AutoCloseable {
     private final Transcript transcript = new Transcript();
     private final List<Port> ports = new ArrayList<>();
     private final List<Port> open = new ArrayList<>();
+    private final Set<Integer> usedNumbers = new HashSet<>();
     private final Map<Port, Host> hostOf = new HashMap<>();
     private final Map<Port, Port> peerOf = new HashMap<>();
 
@@ -143,7 +146,7 @@ final class UdpScenario implements AutoCloseable {
         for (int i = 0; i < steps; i++) {
             if (open.size() < 3) {
                 Host host = any(hosts);
-                Port opened = host.open(0);
+                Port opened = openNewPort(host);
                 ports.add(opened);
                 open.add(opened);
                 hostOf.put(opened, host);
@@ -152,6 +155,16 @@ final class UdpScenario implements AutoCloseable {
             }
         }
         return transcript.lines();
+    }
+
+    /** A socket may still be connected to the number of a closed port, so no number is used twice. */
+    private Port openNewPort(Host host) throws IOException {
+        Port opened = host.open(0);
+        while (!usedNumbers.add(opened.address().getPort())) {
+            opened.close();
+            opened = host.open(0);
+        }
+        return opened;
     }
 
     private void step(Port port, Port other) {

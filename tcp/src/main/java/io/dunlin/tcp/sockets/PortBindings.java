@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -74,13 +75,12 @@ final class PortBindings {
     }
 
     /**
-     * Claims a port.
+     * Claims a port other than 0.
      *
      * @param address null for the wildcard address
-     * @param port 0 for a random ephemeral port
      */
     Binding bind(@Nullable IpAddress address, int port, boolean isReusable) throws BindException {
-        var binding = new Binding(address, port == 0 ? ephemeralPort() : port, isReusable);
+        var binding = new Binding(address, port, isReusable);
         List<Binding> others = byPort.computeIfAbsent(binding.port, _ -> new ArrayList<>());
         if (others.stream().anyMatch(other -> other.excludes(address, isReusable))) {
             throw inUse();
@@ -89,15 +89,17 @@ final class PortBindings {
         return binding;
     }
 
-    private int ephemeralPort() throws BindException {
+    /** Offers the unbound ephemeral ports, starting at a random one (RFC 6056), and returns the first result. Returns null if none was suitable. */
+    <T> @Nullable T tryEphemeralPorts(IntFunction<@Nullable T> attempt) {
         int first = random.nextInt(EPHEMERAL_PORTS);
         for (int i = 0; i < EPHEMERAL_PORTS; i++) {
             int port = FIRST_EPHEMERAL + (first + i) % EPHEMERAL_PORTS;
-            if (!byPort.containsKey(port)) {
-                return port;
+            T result = byPort.containsKey(port) ? null : attempt.apply(port);
+            if (result != null) {
+                return result;
             }
         }
-        throw inUse();
+        return null;
     }
 
     static BindException inUse() {

@@ -15,9 +15,11 @@ import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.locks.Condition;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +59,18 @@ public final class TcpSockets {
 
     /** Claims a local address and port. The caller holds the host's lock. */
     Binding bind(InetAddress address, int port, boolean isReusable) throws BindException {
-        return bindings.bind(ownAddress(address), port, isReusable);
+        return bindings.bind(ownAddress(address), port == 0 ? unusedPort() : port, isReusable);
+    }
+
+    /** The socket's peer is not known yet, so the port must not be that of any connection. */
+    private int unusedPort() throws BindException {
+        var used = new BitSet();
+        host.tcp().connections().forEach(connection -> used.set(connection.localPort()));
+        Integer port = bindings.tryEphemeralPorts(candidate -> used.get(candidate) ? null : candidate);
+        if (port == null) {
+            throw PortBindings.inUse();
+        }
+        return port;
     }
 
     /** Returns null for the wildcard address. */
@@ -120,8 +133,13 @@ public final class TcpSockets {
         host.lock();
         try {
             host.requireOpen();
-            TcpConnection connection = host.tcp()
-                    .connectFrom(source, local == null ? 0 : local.getPort(), target, remote.getPort(), changed);
+            IntFunction<@Nullable TcpConnection> fromPort =
+                    port -> host.tcp().connectFrom(source, port, target, remote.getPort(), changed);
+            int ownPort = local == null ? 0 : local.getPort();
+            // A full budget refuses every port, so one attempt is enough to count the refusal.
+            TcpConnection connection = ownPort != 0 || host.budget().isFull()
+                    ? fromPort.apply(ownPort)
+                    : bindings.tryEphemeralPorts(fromPort);
             if (connection == null) {
                 throw host.budget().isFull()
                         ? new SocketException("No buffer space available")
