@@ -120,12 +120,16 @@ public final class GossipedAddresses implements AddressAuthority {
             IpamState pools = IpamState.of(ranges, listener).orElseThrow();
             return new AddressLedger(self, pools, wallClock, nanoClock);
         }
-        LedgerFormat.Content content = LedgerFormat.decode(kept.get());
+        LedgerFormat.Content content;
         IpamState before;
         try {
+            content = LedgerFormat.decode(kept.get());
             before = IpamState.read(content.pools().array(), listener);
-        } catch (MalformedStateException e) {
-            throw new IOException(e.getMessage(), e);
+        } catch (IOException | MalformedStateException e) {
+            throw new IOException(
+                    e.getMessage() + ". If it is damaged, remove it: the node learns the addresses in use from the"
+                            + " cluster again, and its own endpoints may get new ones",
+                    e);
         }
         boolean isSame = before.config().equals(ranges);
         IpamState pools = isSame ? before : IpamState.of(ranges, listener).orElseThrow();

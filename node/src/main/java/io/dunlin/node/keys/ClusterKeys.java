@@ -11,6 +11,7 @@ import io.dunlin.ipsec.rotation.BootId;
 import io.dunlin.ipsec.rotation.GenerationWatch;
 import io.dunlin.ipsec.rotation.KeyId;
 import io.dunlin.ipsec.rotation.KeyRing;
+import io.dunlin.ipsec.rotation.KeyRingException;
 import io.dunlin.ipsec.rotation.KeyRingFile;
 import io.dunlin.ipsec.rotation.LeaderRule;
 import io.dunlin.ipsec.rotation.Member;
@@ -139,10 +140,19 @@ public final class ClusterKeys {
             FileWarning.ifSomebodyElses(
                     name, "key ring", config.ringFile(), "read its keys: remove it, and the cluster makes new ones");
         }
-        KeyRing ring = file == null ? KeyRing.EMPTY : file.read().orElse(KeyRing.EMPTY);
+        KeyRing ring = file == null ? KeyRing.EMPTY : read(file);
         this.rotation = new Rotation(
                 name, BootId.random(random), ring, config.rotation(), LeaderRule.LONGEST_LIVED, random, new Outside());
         this.agent = new Agent<>("keys", thread, this::receive, () -> rotation.settle(nanoClock.getAsLong()), errors);
+    }
+
+    private static KeyRing read(KeyRingFile file) throws IOException {
+        try {
+            return file.read().orElse(KeyRing.EMPTY);
+        } catch (KeyRingException e) {
+            throw new IOException(
+                    e.getMessage() + ". If it is damaged, remove it: the node gets the keys from the cluster again", e);
+        }
     }
 
     /** For the keys of the node of that name. */

@@ -7,20 +7,28 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The resolv.conf of the namespaces that a node has endpoints in. Where a namespace has several, the file names the gateway of the one that came
- * first, and of the next when that leaves, which programs that run see too. A file that cannot be written is no reason not to attach the endpoint. Under the node's lock.
+ * first, and of the next when that leaves, which programs that run see too. A file that cannot be written is no reason not to attach the endpoint: it is reported, and
+ * retried until the disk accepts it. Thread-safe.
  */
 final class NamespaceFiles {
     /** Where ip-netns(8) keeps namespaces by name. One that is elsewhere has no file that anybody would read. */
     private static final List<Path> NAMED = List.of(Path.of("/run/netns"), Path.of("/var/run/netns"));
+
+    private static final Duration RETRY = Duration.ofSeconds(1);
 
     /** An endpoint's name is unique in its network alone. */
     private record Name(Vni network, String endpoint) {}
@@ -31,13 +39,20 @@ final class NamespaceFiles {
     private final ErrorLog errors;
     private final Map<String, SequencedMap<Name, Content>> byNamespace = new HashMap<>();
 
-    NamespaceFiles(NamespaceResolvConf files, ErrorLog errors) {
+    /** Namespaces whose file could not be written. */
+    private final Set<String> unwritten = new HashSet<>();
+
+    private final ScheduledExecutorService retries;
+
+    /** @param retries runs the retries, and is shut down by {@link #close} */
+    NamespaceFiles(NamespaceResolvConf files, ErrorLog errors, ScheduledExecutorService retries) {
+        this.retries = retries;
         this.files = files;
         this.errors = errors;
     }
 
     /** What killed nodes left is seen by programs that run, until their namespace has an endpoint again. */
-    void setAsideAbandoned() {
+    synchronized void setAsideAbandoned() {
         try {
             files.setAsideAbandoned();
         } catch (IOException e) {
@@ -45,8 +60,9 @@ final class NamespaceFiles {
         }
     }
 
-    /** What killed nodes left is gone, where no endpoint came. */
-    void removeAbandoned() {
+    /** Stops the retries, and removes what killed nodes left where no endpoint came. */
+    synchronized void close() {
+        retries.shutdownNow();
         try {
             files.removeAbandoned();
         } catch (IOException e) {
@@ -60,7 +76,7 @@ final class NamespaceFiles {
      * @param nameservers that it can ask
      * @param search what short names are tried with behind them
      */
-    void attached(Vni network, EndpointSpec endpoint, List<IpAddress> nameservers, List<String> search) {
+    synchronized void attached(Vni network, EndpointSpec endpoint, List<IpAddress> nameservers, List<String> search) {
         String namespace = namespaceOf(endpoint);
         if (namespace == null) {
             return;
@@ -74,7 +90,7 @@ final class NamespaceFiles {
     }
 
     /** It is no more. */
-    void detached(Vni network, EndpointSpec endpoint) {
+    synchronized void detached(Vni network, EndpointSpec endpoint) {
         String namespace = namespaceOf(endpoint);
         var endpoints = namespace == null ? null : byNamespace.get(namespace);
         if (namespace == null || endpoints == null) {
@@ -85,6 +101,7 @@ final class NamespaceFiles {
         endpoints.remove(name);
         if (endpoints.isEmpty()) {
             byNamespace.remove(namespace);
+            settled(namespace);
             remove(namespace);
         } else if (wasFirst) {
             change(namespace, endpoints.firstEntry().getValue());
@@ -103,9 +120,33 @@ final class NamespaceFiles {
     private void write(String namespace, Content content) {
         try {
             files.write(namespace, content.nameservers(), content.search());
-        } catch (IOException | IllegalArgumentException e) {
-            errors.record("no resolv.conf for namespace " + namespace, e);
+            settled(namespace);
+        } catch (IllegalArgumentException e) {
+            errors.record(missing(namespace), e);
+        } catch (IOException e) {
+            unwritten.add(namespace);
+            errors.raise(missing(namespace), String.valueOf(e.getMessage()));
+            if (!retries.isShutdown()) {
+                var _ = retries.schedule(() -> retry(namespace), RETRY.toMillis(), TimeUnit.MILLISECONDS);
+            }
         }
+    }
+
+    private synchronized void retry(String namespace) {
+        var endpoints = byNamespace.get(namespace);
+        if (endpoints != null && unwritten.contains(namespace) && !retries.isShutdown()) {
+            write(namespace, endpoints.firstEntry().getValue());
+        }
+    }
+
+    private void settled(String namespace) {
+        if (unwritten.remove(namespace)) {
+            errors.clear(missing(namespace));
+        }
+    }
+
+    private static String missing(String namespace) {
+        return "no resolv.conf for namespace " + namespace;
     }
 
     private void change(String namespace, Content content) {

@@ -12,6 +12,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NamesConfig;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -76,7 +77,7 @@ public final class NodeNames implements AutoCloseable {
                 new Upstreams(upstream, this::isOwnGateway, new SocketExchange(random, nanoClock), random, nanoClock),
                 search);
         Path root = config.namespaceFiles();
-        this.files = root == null ? null : new NamespaceFiles(new NamespaceResolvConf(root, node.name()), errors);
+        this.files = root == null ? null : new NamespaceFiles(new NamespaceResolvConf(root, node.name()), errors, Agent.thread("dunlin-resolv-conf-" + node.name()));
         if (files != null) {
             files.setAsideAbandoned();
         }
@@ -139,7 +140,7 @@ public final class NodeNames implements AutoCloseable {
     public void close() {
         forwarder.close();
         if (files != null) {
-            files.removeAbandoned();
+            files.close();
         }
     }
 }
