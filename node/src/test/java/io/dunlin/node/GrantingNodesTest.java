@@ -124,8 +124,9 @@ class GrantingNodesTest {
         var corrupt = config;
         assertThatThrownBy(() -> OverlayNode.start(corrupt))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith("state of address pools " + file
-                        + ": no record of granted addresses: it begins with something else. If it is damaged, remove it");
+                .hasMessageStartingWith(
+                        "state of address pools " + file
+                                + ": no record of granted addresses: it begins with something else. If it is damaged, remove it");
         Files.delete(file);
         OverlayNode.start(config).close(); // and the data path's port was let go
     }

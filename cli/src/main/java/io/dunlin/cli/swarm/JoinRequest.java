@@ -1,11 +1,11 @@
 package io.dunlin.cli.swarm;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.cli.address.TypedAddress;
 import io.dunlin.cli.control.Request;
 import io.dunlin.cli.control.RequestFields;
 import io.dunlin.cli.outcome.BadInput;
 import io.dunlin.cluster.identity.JoinToken;
-import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -31,7 +31,7 @@ record JoinRequest(SwarmHost host) implements Request {
             Optional<JoinToken> token =
                     Optional.ofNullable(fields.text("token")).map(JoinToken::parse);
             List<InetSocketAddress> managers = fields.texts("managers").stream()
-                    .map(text -> HostPort.parse(text, SwarmPlace.PORT))
+                    .map(text -> TypedAddress.parse(text, SwarmPlace.PORT))
                     .map(at -> new InetSocketAddress(at.host(), at.port()))
                     .toList();
             if (managers.isEmpty()) {

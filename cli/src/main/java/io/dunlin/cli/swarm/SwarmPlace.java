@@ -2,6 +2,7 @@ package io.dunlin.cli.swarm;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.cli.address.TypedAddress;
 import io.dunlin.cli.config.InterfaceAddress;
 import io.dunlin.cli.control.RequestFields;
 import io.dunlin.cli.outcome.BadInput;
@@ -75,8 +76,7 @@ record SwarmPlace(
 
     private static HostPort parse(String option, String text) {
         try {
-            String host = InterfaceAddress.isName(text) ? address(text) : text;
-            return HostPort.parse(host, PORT);
+            return InterfaceAddress.isName(text) ? new HostPort(address(text), PORT) : TypedAddress.parse(text, PORT);
         } catch (IllegalArgumentException e) {
             throw new BadInput(option + " " + e.getMessage(), e);
         }

@@ -77,7 +77,12 @@ public final class NodeNames implements AutoCloseable {
                 new Upstreams(upstream, this::isOwnGateway, new SocketExchange(random, nanoClock), random, nanoClock),
                 search);
         Path root = config.namespaceFiles();
-        this.files = root == null ? null : new NamespaceFiles(new NamespaceResolvConf(root, node.name()), errors, Agent.thread("dunlin-resolv-conf-" + node.name()));
+        this.files = root == null
+                ? null
+                : new NamespaceFiles(
+                        new NamespaceResolvConf(root, node.name()),
+                        errors,
+                        Agent.thread("dunlin-resolv-conf-" + node.name()));
         if (files != null) {
             files.setAsideAbandoned();
         }
