@@ -206,11 +206,11 @@ class InvalidServicesTest {
     @Test
     void theStateHasATotalLimit() throws IOException {
         TaskSpec large = TaskSpec.of("elsewhere", "x".repeat(100_000));
-        create("a", large, Replicas.of(150));
+        create("a", large, Replicas.of(50));
 
-        assertRefused("the maximum is 16777216", () -> create("b", large, Replicas.of(150)));
-        swarm.updateTasks(null, "a", large, Replicas.of(10));
-        create("b", large, Replicas.of(150));
+        assertRefused("the maximum is 6291456", () -> create("b", large, Replicas.of(50)));
+        swarm.updateTasks(null, "a", large, Replicas.of(1));
+        create("b", large, Replicas.of(50));
     }
 
     @Test

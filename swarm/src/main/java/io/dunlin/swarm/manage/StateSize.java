@@ -14,8 +14,8 @@ import java.util.Optional;
  * can shrink.
  */
 final class StateSize {
-    /** A manager with the default heap can snapshot, back up and reload this much. */
-    static final long MAX_BYTES = 16 << 20;
+    /** Snapshots, backups and the views of nodes each copy the state, so a manager with the default heap runs out of memory at 16 MiB. */
+    static final long MAX_BYTES = 6 << 20;
 
     /** Roughly the identifiers and the status of one task, or the lengths of one setting. */
     private static final int TASK_OVERHEAD = 150;
