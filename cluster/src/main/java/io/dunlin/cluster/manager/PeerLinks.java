@@ -37,10 +37,6 @@ final class PeerLinks implements Consensus.Sender, Closeable {
     private final Supplier<Optional<byte[]>> endorsement;
     private final Map<String, Way> ways = new ConcurrentHashMap<>();
 
-    PeerLinks(AddressBook managers, CallLinks calls, Host host) {
-        this(managers, calls, host, Optional::empty);
-    }
-
     /** @param endorsement see {@link Identity#endorsement} */
     PeerLinks(AddressBook managers, CallLinks calls, Host host, Supplier<Optional<byte[]>> endorsement) {
         this.endorsement = endorsement;

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -46,16 +45,6 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
         Manager.require(swarm.change(new Command.RaiseLevel(ClusterState.OF_SECRETS)));
         // If this is refused, another manager was first, and its key does as well.
         var _ = swarm.change(sealed(Identifiers.next(random), Seal.newKey(random), roots.get()));
-    }
-
-    /** Lets the root that is about to replace the one in use open the secrets, too. */
-    void admit(RootAuthority next) throws IOException, GeneralSecurityException {
-        Optional<SealSecretsKey> before = sealedKey();
-        if (before.isPresent()) {
-            var seals = new HashMap<>(roots.get());
-            seals.put(next.certificatePem(), next.secretsSeal());
-            Manager.require(swarm.change(sealed(before.get().id(), key(), seals)));
-        }
     }
 
     /**
