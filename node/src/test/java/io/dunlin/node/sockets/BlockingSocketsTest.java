@@ -119,6 +119,19 @@ class BlockingSocketsTest {
         }
     }
 
+    @Test
+    void aResponseAndItsEndPrecedeTheResetForARequestThatCrossesThem() throws Exception {
+        for (int i = 0; i < 100; i++) {
+            try (Socket socket = connect()) {
+                try (Socket peer = listener.accept()) {
+                    socket.getOutputStream().write(1);
+                    peer.getOutputStream().write(42);
+                }
+                assertThat(socket.getInputStream().readAllBytes()).containsExactly(42);
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1", "0.0.0.0"})
     void anEndpointReachesItselfOverLoopback(String address) throws Exception {

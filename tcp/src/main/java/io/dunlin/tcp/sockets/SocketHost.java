@@ -247,7 +247,7 @@ public final class SocketHost implements AutoCloseable {
     }
 
     private boolean hasOutput() {
-        return tcp.isWaiting() || tcpSockets.hasPendingResets();
+        return tcp.isWaiting() || tcpSockets.hasPendingCloses();
     }
 
     private void wake(boolean timerThread, boolean worker) {

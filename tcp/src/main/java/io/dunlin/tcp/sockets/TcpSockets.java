@@ -34,8 +34,8 @@ public final class TcpSockets {
     /** Linux's default somaxconn. */
     private static final int MAX_BACKLOG = 4096;
 
-    /** How many batches a reset waits for its connection's data on a host that always has more to send. */
-    private static final int MAX_POLLS_BEFORE_RESET = 8;
+    /** How many batches a close waits for its connection's data on a host that always has more to send. */
+    private static final int MAX_POLLS_BEFORE_CLOSE = 8;
 
     private final SocketHost host;
     private final List<IpAddress> addresses;
@@ -43,10 +43,10 @@ public final class TcpSockets {
 
     // Guarded by the host's lock.
     private final PortBindings bindings;
-    private final Queue<PendingReset> pendingResets = new ArrayDeque<>();
+    private final Queue<PendingClose> pendingCloses = new ArrayDeque<>();
 
-    /** A connection that is reset once the worker has fetched what it can send now. */
-    private record PendingReset(TcpConnection connection, long lastPoll) {}
+    /** The last step of a close, and the poll after which it runs at the latest. */
+    private record PendingClose(Runnable step, long lastPoll) {}
 
     TcpSockets(SocketHost host, List<IpAddress> addresses, Routes routes, RandomGenerator random) {
         this.host = host;
@@ -193,12 +193,10 @@ public final class TcpSockets {
             if (host.isClosed()) {
                 connection.abort(); // A FIN would make a truncated stream look complete.
             } else if (lingerSeconds == 0) {
-                resetAfterSending(connection);
-            } else if (connection.available() > 0) {
-                connection.end();
-                resetAfterSending(connection); // Unread data calls for a reset (RFC 2525 section 2.17).
+                afterSending(connection::abort);
             } else {
-                connection.close();
+                connection.end();
+                afterSending(connection::close); // This resets it if there is unread data (RFC 2525 section 2.17).
                 linger(connection, lingerSeconds);
             }
         } finally {
@@ -228,25 +226,28 @@ public final class TcpSockets {
         return state == TcpState.FIN_WAIT_1 || state == TcpState.CLOSING || state == TcpState.LAST_ACK;
     }
 
-    /** A kernel transmits during {@code write}, so a last message precedes the reset. Here it waits for the worker, and an immediate reset would discard it. */
-    private void resetAfterSending(TcpConnection connection) {
+    /**
+     * Runs the last step of a close once the worker has fetched what can be sent now. A kernel transmits during {@code write} and {@code close}, so the last message and the FIN precede
+     * any reset. Here they wait for the worker, and an earlier reset would discard them.
+     */
+    private void afterSending(Runnable step) {
         if (host.tcp().isWaiting()) {
-            pendingResets.add(new PendingReset(connection, host.polls() + MAX_POLLS_BEFORE_RESET));
+            pendingCloses.add(new PendingClose(step, host.polls() + MAX_POLLS_BEFORE_CLOSE));
         } else {
-            connection.abort();
+            step.run();
         }
     }
 
     /** Called under the host's lock after the worker has fetched a batch. */
     void afterPoll() {
-        while (!pendingResets.isEmpty()
-                && (!host.tcp().isWaiting() || pendingResets.element().lastPoll() <= host.polls())) {
-            pendingResets.remove().connection().abort();
+        while (!pendingCloses.isEmpty()
+                && (!host.tcp().isWaiting() || pendingCloses.element().lastPoll() <= host.polls())) {
+            pendingCloses.remove().step().run();
         }
     }
 
-    /** Returns whether the worker has to come back for a reset. The caller holds the host's lock. */
-    boolean hasPendingResets() {
-        return !pendingResets.isEmpty();
+    /** Returns whether the worker has to come back to finish a close. The caller holds the host's lock. */
+    boolean hasPendingCloses() {
+        return !pendingCloses.isEmpty();
     }
 }
