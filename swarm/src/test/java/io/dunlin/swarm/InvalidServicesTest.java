@@ -206,11 +206,15 @@ class InvalidServicesTest {
     @Test
     void theStateHasATotalLimit() throws IOException {
         TaskSpec large = TaskSpec.of("elsewhere", "x".repeat(100_000));
-        create("a", large, Replicas.of(50));
-
-        assertRefused("the maximum is 6291456", () -> create("b", large, Replicas.of(50)));
-        swarm.updateTasks(null, "a", large, Replicas.of(1));
-        create("b", large, Replicas.of(50));
+        // The limit follows the heap, up to 32 MiB.
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 20; i++) {
+                        create("s" + i, large, Replicas.of(50));
+                    }
+                })
+                .hasMessageContaining("the maximum is");
+        swarm.updateTasks(null, "s0", large, Replicas.of(0));
+        create("another", large, Replicas.of(40));
     }
 
     @Test

@@ -47,7 +47,7 @@ final class ManagerContact {
                 : text;
     }
 
-    void failed(Exception failure) {
+    void failed(Throwable failure) {
         if (isEstablished) {
             isEstablished = false;
             graceEnd = host.end(GRACE);

@@ -279,7 +279,7 @@ public final class Worker implements Closeable {
             } catch (IOException e) {
                 contact.failed(e);
                 pause(RETRY); // what this node knows holds until it hears more
-            } catch (RuntimeException e) { // of a manager that is newer, or of who hears the news
+            } catch (RuntimeException | OutOfMemoryError e) { // an unreadable or huge view, or a failing listener
                 contact.failed(e);
                 pause(PAUSE);
             }

@@ -20,10 +20,10 @@ public final class BackupFile {
      * @throws java.nio.file.FileAlreadyExistsException if there is such a file
      */
     public static void write(Backup backup, Path file) throws IOException {
+        var rest = ByteBuffer.wrap(backup.toBytes());
         var own = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
         try (var out = FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), own)) {
             try {
-                var rest = ByteBuffer.wrap(backup.toBytes());
                 while (rest.hasRemaining()) {
                     out.write(rest);
                 }

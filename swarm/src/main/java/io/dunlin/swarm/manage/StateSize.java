@@ -14,8 +14,11 @@ import java.util.Optional;
  * can shrink.
  */
 final class StateSize {
-    /** Snapshots, backups and the views of nodes each copy the state, so a manager with the default heap runs out of memory at 16 MiB. */
-    static final long MAX_BYTES = 6 << 20;
+    /**
+     * A twentieth of the heap, because snapshots, backups and the views of nodes each copy the state: a manager with the default heap of 128 MB runs out of
+     * memory at 16 MiB. The upper bound keeps a snapshot within one RPC frame.
+     */
+    private static final long MAX_BYTES = (long) Math.clamp(Runtime.getRuntime().maxMemory() / 20 >> 20, 6, 32) << 20;
 
     /** Roughly the identifiers and the status of one task, or the lengths of one setting. */
     private static final int TASK_OVERHEAD = 150;
@@ -32,7 +35,7 @@ final class StateSize {
                 ? Optional.empty()
                 : Optional.of("the swarm's services, tasks and labels would take " + total + " bytes: the maximum is "
                         + MAX_BYTES + ". Every task has a copy of its command and variables: pass large settings"
-                        + " in files or secrets, or remove services");
+                        + " in files or secrets, remove services, or give all managers a larger heap");
     }
 
     private static long growth(ClusterState state, Command command) {
