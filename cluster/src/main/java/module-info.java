@@ -2,6 +2,8 @@
 @SuppressWarnings({"module", "requires-automatic"
 }) // nodes are built later, and MicroRaft has no module name of its own
 module io.dunlin.cluster {
+    exports io.dunlin.cluster.bytes to
+            io.dunlin.swarm;
     exports io.dunlin.cluster.identity to
             io.dunlin.swarm;
     exports io.dunlin.cluster.link to
