@@ -288,9 +288,11 @@ public final class SocketRelay {
         host.lock();
         try {
             if (bytes < 0) {
-                isEndOwed = early != null;
-                if (!isEndOwed) {
+                if (early == null) {
                     connection.end();
+                } else {
+                    isEndOwed = true;
+                    begin(connection, early); // The handshake may have completed since room(), and then no change follows.
                 }
                 return 0;
             }
