@@ -118,7 +118,7 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
                                 new Problem(
                                         Problem.NODE,
                                         "node " + name,
-                                        "it takes part in gossip, but the managers do not know it: check \"overlay-node status\" on that host")));
+                                        "it is a gossip member, but the managers do not know it: check \"overlay-node status\" on that host")));
         return problems;
     }
 

@@ -292,7 +292,9 @@ public final class SocketRelay {
                     connection.end();
                 } else {
                     isEndOwed = true;
-                    begin(connection, early); // The handshake may have completed since room(), and then no change follows.
+                    begin(
+                            connection,
+                            early); // The handshake may have completed since room(), and then no change follows.
                 }
                 return 0;
             }
