@@ -258,7 +258,12 @@ public final class Worker implements Closeable {
 
     /** Gets another certificate, and for one that was promoted what it needs to {@linkplain Member#manage manage}. */
     public Member renew() throws IOException {
-        return credentials.renew(session.candidates());
+        Credentials before = credentials.current();
+        Member renewed = credentials.renew(session.candidates());
+        if (before.isOfEarlierRoot() || !before.roots().equals(credentials.current().roots())) {
+            session.moved(); // a CA rotation waits until the new certificate is used on a connection
+        }
+        return renewed;
     }
 
     // ------------------------------------------------------------------ what was decided
@@ -292,9 +297,6 @@ public final class Worker implements Closeable {
         try {
             if (own.isDue(setup.host().clock().instant()) || own.isOfEarlierRoot()) {
                 var _ = renew();
-                if (own.isOfEarlierRoot()) {
-                    session.moved(); // managers wait for the new one to be used
-                }
             }
             renewalTrouble = "";
             return true;

@@ -92,6 +92,11 @@ final class WorkerCredentials {
                 continue;
             }
             Credentials next = member.credentials();
+            if (own.roots().size() > 1 && !next.roots().contains(own.roots().getLast())) {
+                // Adopting its roots would make this node forget the rotation, which would then wait for it forever.
+                last = new IOException("the manager at " + manager + " does not know of the CA rotation yet");
+                continue;
+            }
             if (own.isOfEarlierRoot() || !next.roots().equals(own.roots())) {
                 // Once managers see a certificate of the new root they may retire the old root, which would lock
                 // this node out if it restarted with the old certificate.
