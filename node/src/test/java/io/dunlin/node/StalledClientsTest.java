@@ -106,7 +106,6 @@ class StalledClientsTest {
         new Random(1).nextBytes(block);
         try (var one = start("n1", ENTRY);
                 var two = start("n2", "127.0.97.2")) {
-            var _ = putUnderPressure(two.context().bufferBudget()); // or the backend's buffers would take 48 MB
             OverlayNetwork network = one.network(NETWORK);
             Endpoint web = two.network(NETWORK)
                     .attach(EndpointSpec.named("web.1")
