@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,13 +20,16 @@ import org.junit.jupiter.api.Test;
 /** Each fault of a swarm appears in the health report, and disappears when it is repaired. */
 class SwarmHealthTest {
     private static final TaskSpec GOOD = TaskSpec.of("idle", "good");
+    private static final TaskSpec FLAKY = TaskSpec.of("idle", "flaky");
     private static final TaskSpec BROKEN = TaskSpec.of("idle", "broken");
 
     private final MemorySwarm swarm = MemorySwarm.start().runs(new IdleTasks());
     private SwarmNode manager;
 
-    /** Runs tasks that do nothing, and fails to start the one called "broken". */
+    /** Runs tasks that do nothing, always fails to start the one called "broken", and fails twice to start the one called "flaky". */
     private static final class IdleTasks implements TaskRunner {
+        private final AtomicInteger flakyStarts = new AtomicInteger();
+
         @Override
         public String kind() {
             return "idle";
@@ -33,7 +37,7 @@ class SwarmHealthTest {
 
         @Override
         public RunningTask start(TaskOrder task) throws IOException {
-            if (task.spec().equals(BROKEN)) {
+            if (task.spec().equals(BROKEN) || task.spec().equals(FLAKY) && flakyStarts.incrementAndGet() <= 2) {
                 throw new IOException("wrong password hunter2");
             }
             Endpoint endpoint =
@@ -108,6 +112,14 @@ class SwarmHealthTest {
         manager.swarm().removeService(null, "global");
         manager.swarm().removeService(null, "homeless");
         awaitHealthy(manager);
+    }
+
+    @Test
+    void aTaskThatFailedRepeatedlyIsStillAProblemWhenItHasJustRestarted() throws IOException {
+        create("web", FLAKY, Replicas.of(1));
+        awaitProblem(manager, Problem.SERVICE, "service backend/web", "1 of 1 tasks crash repeatedly");
+        assertThat(manager.swarm().tasks(null, "web").getFirst().why()).contains("failed 2 times in a row");
+        assertThat(problems(manager).toString()).doesNotContain("hunter2");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.dunlin.swarm.health;
 
+import io.dunlin.swarm.tasks.CrashLoop;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -53,6 +54,7 @@ final class ServiceProblems {
                 continue;
             }
             shortfall(desired, own, down)
+                    .or(() -> crashLoops(own, nowMillis))
                     .ifPresent(text ->
                             problems.add(new Problem(Problem.SERVICE, subject, text + ": " + cause.orElse(hint))));
             pause(desired, own, cause, nowMillis)
@@ -71,6 +73,11 @@ final class ServiceProblems {
         return running < replicas
                 ? Optional.of(running + " of " + replicas + " replicas are running")
                 : Optional.empty();
+    }
+
+    private static Optional<String> crashLoops(List<TaskEntry> tasks, long nowMillis) {
+        long looping = tasks.stream().filter(task -> CrashLoop.isLooping(task, nowMillis)).count();
+        return looping == 0 ? Optional.empty() : Optional.of(looping + " of " + tasks.size() + " tasks crash repeatedly");
     }
 
     /** An old task and its replacement share a slot, or a node if the service is global. */

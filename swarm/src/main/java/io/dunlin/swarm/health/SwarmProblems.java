@@ -59,13 +59,14 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
     }
 
     private List<Problem> ofManager(Agreement manager, Set<String> peers) {
+        if (manager.isStopped()) { // its copy of the state is out of date; the cause has been listed already
+            return List.of(new Problem(Problem.MANAGER, SELF, "its manager is stopped"));
+        }
         Collection<String> silent = manager.silent();
-        boolean isStopped = manager.isStopped();
         boolean hasLeader = manager.leader().isPresent();
         try {
             return manager.read(state -> {
-                // A stopped manager cannot tell whether the others have a leader, and reports itself.
-                var problems = new ArrayList<Problem>(isStopped ? List.of() : ofQuorum(state, silent, hasLeader));
+                var problems = new ArrayList<>(ofQuorum(state, silent, hasLeader));
                 problems.addAll(ofNodes(state, peers));
                 Set<String> down =
                         down(state, peers).stream().map(NodeEntry::id).collect(Collectors.toSet());

@@ -118,10 +118,11 @@ final class KeptTask {
     /** Returns whether the task has ended for good. */
     private boolean run() {
         Duration pause = FIRST_PAUSE;
+        var crashes = new CrashLoop();
         try {
             while (!unwanted.isDone()) {
                 long begin = host.nanoClock().getAsLong();
-                TaskRun.Outcome outcome = liveOnce();
+                TaskRun.Outcome outcome = liveOnce(crashes.describe());
                 if (unwanted.isDone()) {
                     break;
                 }
@@ -133,6 +134,7 @@ final class KeptTask {
                     }
                     break;
                 }
+                crashes.failed(Duration.ofNanos(host.nanoClock().getAsLong() - begin), outcome.text());
                 boolean wasGood = host.nanoClock().getAsLong() - begin > GOOD_WHILE.toNanos();
                 pause = wasGood ? FIRST_PAUSE : pause;
                 reports.tell(
@@ -167,7 +169,7 @@ final class KeptTask {
     }
 
     /** Returns when nothing is left of this life. */
-    private TaskRun.Outcome liveOnce() throws InterruptedException {
+    private TaskRun.Outcome liveOnce(String restarts) throws InterruptedException {
         reports.tell(order.id(), TaskPhase.STARTING, "");
         @Nullable RunningTask task = null;
         TaskRun.Outcome outcome;
@@ -175,7 +177,7 @@ final class KeptTask {
             var ordered = new OrderedTask(
                     order.id(), order.service(), order.slot(), order.spec(), network.get(), order.secrets());
             task = start(ordered);
-            outcome = new TaskRun(ordered, task, order.ports(), network, reports, host, unwanted).watch();
+            outcome = new TaskRun(ordered, task, order.ports(), network, reports, host, restarts, unwanted).watch();
         } catch (IOException | RuntimeException e) {
             outcome = new TaskRun.Outcome(
                     false, e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage());

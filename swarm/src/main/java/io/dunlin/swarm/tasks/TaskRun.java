@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * </ol>
  *
  * @param ports that it has to listen on by TCP
+ * @param restarts what to report about earlier failures once the task runs; empty if there is nothing
  * @param unwanted completes when the task is not wanted any more
  */
 record TaskRun(
@@ -41,6 +42,7 @@ record TaskRun(
         TaskNetwork network,
         TaskReports reports,
         Host host,
+        String restarts,
         CompletableFuture<Void> unwanted) {
     private static final Duration LOOK = Duration.ofMillis(20);
     private static final Duration SELDOM_LOOK = Duration.ofMillis(250);
@@ -77,7 +79,7 @@ record TaskRun(
             await(() -> isHealthy(served) ? Optional.empty() : Optional.of("its health check does not agree yet"));
         }
         if (!isOver()) {
-            reports.tell(order.id(), TaskPhase.RUNNING, "");
+            reports.tell(order.id(), TaskPhase.RUNNING, restarts);
         }
         String trouble = "";
         while (!isOver()) {

@@ -1,0 +1,38 @@
+package io.dunlin.swarm.tasks;
+
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskPhase;
+import java.time.Duration;
+
+/**
+ * Counts the consecutive short runs of one task. Managers store only a task's current phase, so a task that keeps crashing would look healthy between two crashes.
+ * Its node therefore reports the count together with the phase. Not thread-safe.
+ */
+public final class CrashLoop {
+    /** A task that has run for this long is out of its loop. */
+    private static final Duration STABLE = Duration.ofMinutes(1);
+
+    private static final String PREFIX = "it has failed ";
+
+    private int failures;
+    private String lastCause = "";
+
+    CrashLoop() {}
+
+    void failed(Duration ran, String cause) {
+        failures = ran.compareTo(STABLE) < 0 ? failures + 1 : 1;
+        lastCause = cause;
+    }
+
+    /** Returns the text to report when the task runs again; empty unless it has failed repeatedly. */
+    String describe() {
+        return failures < 2 ? "" : PREFIX + failures + " times in a row; last: " + lastCause;
+    }
+
+    /** Returns whether a task is running only between two crashes, as far as anyone can tell yet. */
+    public static boolean isLooping(TaskEntry task, long nowMillis) {
+        return task.phase() == TaskPhase.RUNNING
+                && task.text().startsWith(PREFIX)
+                && nowMillis - task.sinceMillis() < STABLE.toMillis();
+    }
+}
