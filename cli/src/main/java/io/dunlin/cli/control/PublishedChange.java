@@ -62,7 +62,7 @@ public record PublishedChange(List<PublishedPort> added, List<PublishedPort> rem
                     && (gone.published() == 0 || port.published() == gone.published()));
             if (!wasThere) {
                 throw new BadInput("service \"" + service + "\" publishes no port for " + gone + ": it has "
-                        + PublishedPorts.of(before).text());
+                        + (before.isEmpty() ? "none" : PublishedPorts.of(before).text()));
             }
         }
         for (PublishedPort port : added) {

@@ -260,7 +260,8 @@ public final class Worker implements Closeable {
     public Member renew() throws IOException {
         Credentials before = credentials.current();
         Member renewed = credentials.renew(session.candidates());
-        if (before.isOfEarlierRoot() || !before.roots().equals(credentials.current().roots())) {
+        if (before.isOfEarlierRoot()
+                || !before.roots().equals(credentials.current().roots())) {
             session.moved(); // a CA rotation waits until the new certificate is used on a connection
         }
         return renewed;

@@ -75,7 +75,7 @@ final class Choice {
                 .collect(Collectors.groupingBy(
                         candidate -> candidate.refusal(service, wanted), TreeMap::new, Collectors.counting()));
         return reasons.isEmpty()
-                ? "there is none"
+                ? "no node has offered to run tasks yet"
                 : reasons.entrySet().stream()
                         .map(reason ->
                                 reason.getValue() + (reason.getValue() == 1 ? " is " : " are ") + reason.getKey())

@@ -1,6 +1,5 @@
 package io.dunlin.swarm.health;
 
-import io.dunlin.swarm.tasks.CrashLoop;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -10,6 +9,7 @@ import io.dunlin.cluster.tasks.Observed;
 import io.dunlin.cluster.tasks.ServiceTasks;
 import io.dunlin.cluster.tasks.TaskPlanner;
 import io.dunlin.node.Problem;
+import io.dunlin.swarm.tasks.CrashLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,8 +76,12 @@ final class ServiceProblems {
     }
 
     private static Optional<String> crashLoops(List<TaskEntry> tasks, long nowMillis) {
-        long looping = tasks.stream().filter(task -> CrashLoop.isLooping(task, nowMillis)).count();
-        return looping == 0 ? Optional.empty() : Optional.of(looping + " of " + tasks.size() + " tasks crash repeatedly");
+        long looping = tasks.stream()
+                .filter(task -> CrashLoop.isLooping(task, nowMillis))
+                .count();
+        return looping == 0
+                ? Optional.empty()
+                : Optional.of(looping + " of " + tasks.size() + " tasks crash repeatedly");
     }
 
     /** An old task and its replacement share a slot, or a node if the service is global. */
