@@ -147,7 +147,7 @@ class CompletionLiveTest {
     void fishAndZshShowWhatEachWordIs() throws IOException {
         assertThat(askFish("overlay-node node r"))
                 .containsExactly(
-                        "rm\tRemoves nodes from the swarm for good: their certificates end, all keys turn, and their endpoints' addresses are free");
+                        "rm\tRemoves nodes from the swarm: their certificates are refused, the gossip and data path keys are rotated, and their addresses are released");
         assertThat(askZsh("overlay-node node ")).contains("promote");
         assertThat(home.resolve("shown")).content().containsPattern("promote +-- Makes managers of workers");
     }
