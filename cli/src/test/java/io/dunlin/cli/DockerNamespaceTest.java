@@ -150,19 +150,23 @@ class DockerNamespaceTest {
     @Test
     void keepDockersNamesWithoutTheNodeAndGetARemedyIfTheProxyCannotReturn() throws IOException {
         two().serve("backend", "blocker");
+        String address = address(two(), "blocker");
         two().killNode();
-        String withoutNode = dig(two(), "blocker", "+notcp", "blocker");
-        two().docker("exec", "blocker", "httpd", "-p", "61053");
-        two().startNode();
+        try {
+            // A query is lost if it is sent while the kernel is still closing the dead node's sockets.
+            await(() -> dig(two(), "blocker", "+notcp", "blocker").equals(address));
+            two().docker("exec", "blocker", "httpd", "-p", "61053");
+        } finally {
+            two().startNode();
+        }
 
-        assertThat(withoutNode).isEqualTo(address(two(), "blocker"));
         await(
                 two()::lastWords,
                 () -> two().nodeLog().contains("container blocker cannot resolve names on other hosts"));
         Matcher remedy = Pattern.compile("\"--dns ([0-9.]+)\"").matcher(two().nodeLog());
         assertThat(remedy.find()).isTrue();
         assertThat(two().exec("blocker", "nslookup -type=a blocker. " + remedy.group(1)))
-                .contains(withoutNode);
+                .contains(address);
         two().docker("rm", "--force", "blocker");
     }
 
