@@ -43,6 +43,8 @@
     <module>netty</module>
     <module>swarm</module>
     <module>docker</module>
+    <module>runners</module>
+    <module>daemon</module>
     <module>cli</module>
     <module>examples</module>
     <module>benchmarks</module>

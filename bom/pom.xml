@@ -92,6 +92,16 @@
       </dependency>
       <dependency>
         <groupId>io.dunlin</groupId>
+        <artifactId>runners</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dunlin</groupId>
+        <artifactId>daemon</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dunlin</groupId>
         <artifactId>testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -24,7 +24,7 @@
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>
-      <artifactId>cluster</artifactId>
+      <artifactId>daemon</artifactId>
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>

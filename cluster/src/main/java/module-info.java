@@ -6,13 +6,13 @@ module io.dunlin.cluster {
             io.dunlin.swarm;
     exports io.dunlin.cluster.identity to
             io.dunlin.swarm;
-    exports io.dunlin.cluster.link to
+    exports io.dunlin.cluster.rpc to
             io.dunlin.swarm;
     exports io.dunlin.cluster.manager to
             io.dunlin.swarm;
     exports io.dunlin.cluster.state to
             io.dunlin.swarm;
-    exports io.dunlin.cluster.tasks to
+    exports io.dunlin.cluster.scheduler to
             io.dunlin.swarm;
 
     requires io.dunlin.ipam;

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.daemon.errors.BadInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

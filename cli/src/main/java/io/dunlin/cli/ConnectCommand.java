@@ -1,9 +1,9 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.forward.ForwardingSpec;
-import io.dunlin.cli.forward.LeadingNode;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.ExitCode;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.forward.ForwardingSpec;
+import io.dunlin.daemon.forward.LeadingNode;
 import io.dunlin.gossip.wire.PrintableText;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

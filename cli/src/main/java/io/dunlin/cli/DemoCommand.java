@@ -2,7 +2,7 @@ package io.dunlin.cli;
 
 import io.dunlin.cli.demo.Demo;
 import io.dunlin.cli.demo.DemoStart;
-import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

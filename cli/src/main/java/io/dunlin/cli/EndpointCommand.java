@@ -1,8 +1,8 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.control.EndpointsReply;
-import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.EndpointsReply;
+import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;

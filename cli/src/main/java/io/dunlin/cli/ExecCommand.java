@@ -1,9 +1,9 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.control.EndpointsReply;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.OneLine;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.EndpointsReply;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.node.EndpointSpec;
 import java.io.IOException;

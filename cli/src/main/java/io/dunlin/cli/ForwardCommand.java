@@ -1,6 +1,6 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.outcome.ExitCode;
+import io.dunlin.daemon.errors.ExitCode;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,12 +1,12 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.address.TypedAddress;
 import io.dunlin.cli.gossip.GossipAgent;
 import io.dunlin.cli.log.LogFormat;
 import io.dunlin.cli.log.LogLevel;
 import io.dunlin.cli.log.ProgramLog;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.ExitCode;
+import io.dunlin.daemon.config.TypedAddress;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.PrintableText;

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.files.SecretFile;
-import io.dunlin.cli.gossip.KeyFile;
+import io.dunlin.daemon.config.KeyFile;
+import io.dunlin.daemon.config.SecretFile;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
@@ -49,7 +49,7 @@ final class GossipOptions {
      * Returns the configuration with what is given here.
      *
      * @param notes gets a line if the key file could be somebody else's
-     * @throws io.dunlin.cli.outcome.BadInput if there is something wrong with the key file
+     * @throws io.dunlin.daemon.errors.BadInput if there is something wrong with the key file
      */
     GossipConfig applyTo(GossipConfig config, Consumer<String> notes) {
         GossipConfig alike = config.label(label == null ? "" : label)

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.control.ControlPath;
-import io.dunlin.cli.outcome.ExitCode;
+import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.wire.IpAddress;

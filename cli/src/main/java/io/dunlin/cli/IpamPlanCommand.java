@@ -2,8 +2,8 @@ package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.ExitCode;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Command.RequestSubnet;

@@ -1,9 +1,9 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.address.TypedAddress;
-import io.dunlin.cli.config.InterfaceAddress;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.OneLine;
+import io.dunlin.daemon.config.InterfaceAddress;
+import io.dunlin.daemon.config.TypedAddress;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.vxlan.wire.IpAddress;

@@ -3,7 +3,7 @@ package io.dunlin.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.cli.outcome.OneLine;
+import io.dunlin.daemon.errors.OneLine;
 
 /** JSON that commands print: a terminal shows it, and does not obey it. A class of its own, as Jackson would else be loaded with every command. */
 final class JsonText {

@@ -1,8 +1,8 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.ExitCode;
-import io.dunlin.cli.outcome.OneLine;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.errors.OneLine;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.List;

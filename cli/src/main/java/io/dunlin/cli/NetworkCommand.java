@@ -1,11 +1,11 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.control.NetworkJson;
-import io.dunlin.cli.control.NetworksReply;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.OneLine;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.NetworkJson;
+import io.dunlin.daemon.api.NetworksReply;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.Vni;

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.control.ControlPath;
-import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.config.PoolRanges;
+import io.dunlin.daemon.config.PoolRanges;
 import io.dunlin.ipam.IpamConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ final class PoolOptions {
         return pools != null || maskLength != null;
     }
 
-    /** @throws io.dunlin.cli.outcome.BadInput if one is no range; whether the pools can be is not checked */
+    /** @throws io.dunlin.daemon.errors.BadInput if one is no range; whether the pools can be is not checked */
     IpamConfig config() {
         return PoolRanges.of(pools == null ? DEFAULT_POOLS : pools, maskLength);
     }

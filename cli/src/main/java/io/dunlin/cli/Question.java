@@ -2,9 +2,9 @@ package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.ExitCode;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.wire.PrintableText;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,10 +1,10 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.OneLine;
-import io.dunlin.cli.swarm.SecretsReply;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.SecretsReply;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.swarm.SwarmSecret;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,12 +1,12 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.cli.config.HealthParts;
-import io.dunlin.cli.config.NodeFile;
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.control.PublishedChange;
-import io.dunlin.cli.control.ServicesReply;
-import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.PublishedChange;
+import io.dunlin.daemon.api.ServicesReply;
+import io.dunlin.daemon.config.HealthParts;
+import io.dunlin.daemon.config.NodeFile;
+import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;

@@ -1,9 +1,9 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.control.OutputReply;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.ExitCode;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.OutputReply;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;

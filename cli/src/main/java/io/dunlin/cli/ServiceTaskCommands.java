@@ -1,10 +1,10 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.control.ServicesReply;
-import io.dunlin.cli.control.TasksReply;
-import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.ServicesReply;
+import io.dunlin.daemon.api.TasksReply;
+import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;

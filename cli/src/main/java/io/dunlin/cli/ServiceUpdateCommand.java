@@ -1,9 +1,9 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.control.PublishedChange;
-import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.PublishedChange;
+import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.control.Columns;
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.control.KeysReply;
-import io.dunlin.cli.control.ServicesReply;
-import io.dunlin.cli.control.StatusReply;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.ExitCode;
+import io.dunlin.daemon.api.Columns;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.KeysReply;
+import io.dunlin.daemon.api.ServicesReply;
+import io.dunlin.daemon.api.StatusReply;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.node.Problem;
 import java.io.IOException;
 import java.io.PrintWriter;

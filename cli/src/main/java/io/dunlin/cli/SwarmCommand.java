@@ -1,10 +1,10 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.files.JoinTokenText;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.swarm.SwarmReply;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.SwarmReply;
+import io.dunlin.daemon.config.JoinTokenText;
+import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.config.NodeFile;
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.swarm.TrustReply;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.TrustReply;
+import io.dunlin.daemon.config.NodeFile;
+import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

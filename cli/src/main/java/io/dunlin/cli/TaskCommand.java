@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.daemon.errors.BadInput;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ record TaskCommand(String service, List<String> image, List<String> program) {
     }
 
     /**
-     * Describes what is to run, as {@link io.dunlin.cli.control.TaskChange} reads it; null: nothing is.
+     * Describes what is to run, as {@link io.dunlin.daemon.api.TaskChange} reads it; null: nothing is.
      *
      * @param options that were given for tasks
      * @param isMode whether one of them says how many there are to be

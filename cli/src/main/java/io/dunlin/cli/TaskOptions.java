@@ -2,8 +2,8 @@ package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.cli.control.TaskChange;
-import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.daemon.api.TaskChange;
+import io.dunlin.daemon.errors.BadInput;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.ExitCode;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.wire.PrintableText;
 import java.io.IOException;
 import java.io.PrintWriter;

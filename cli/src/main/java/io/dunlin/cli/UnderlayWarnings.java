@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.control.NetworksReply;
-import io.dunlin.cli.control.StatusReply;
+import io.dunlin.daemon.api.NetworksReply;
+import io.dunlin.daemon.api.StatusReply;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.NetworkInterface;

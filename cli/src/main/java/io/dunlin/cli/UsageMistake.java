@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.outcome.OneLine;
-import io.dunlin.cli.outcome.Suggestion;
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.daemon.errors.Suggestion;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

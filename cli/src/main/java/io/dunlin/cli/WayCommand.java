@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.forward.ForwardingSpec;
-import io.dunlin.cli.forward.LeadingNode;
+import io.dunlin.daemon.forward.ForwardingSpec;
+import io.dunlin.daemon.forward.LeadingNode;
 import io.dunlin.gossip.wire.PrintableText;
 import java.io.IOException;
 import java.util.function.BinaryOperator;

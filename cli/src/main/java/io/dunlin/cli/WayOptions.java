@@ -1,12 +1,13 @@
 package io.dunlin.cli;
 
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.forward.LeadingNode;
 import io.dunlin.cli.log.LogFormat;
 import io.dunlin.cli.log.LogLevel;
 import io.dunlin.cli.log.ProgramLog;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.temporary.TemporaryNode;
+import io.dunlin.daemon.Readiness;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.forward.LeadingNode;
+import io.dunlin.daemon.forward.TemporaryNode;
 import io.dunlin.gossip.GossipConfig;
 import java.io.IOException;
 import java.util.function.BiConsumer;

@@ -2,7 +2,7 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cli.control.NodeUnderControl;
+import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.EndpointSpec;

@@ -3,9 +3,9 @@ package io.dunlin.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.cli.control.ControlServer;
-import io.dunlin.cli.control.Request;
-import io.dunlin.cli.swarm.NodesReply;
+import io.dunlin.daemon.api.ControlServer;
+import io.dunlin.daemon.api.NodesReply;
+import io.dunlin.daemon.api.Request;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

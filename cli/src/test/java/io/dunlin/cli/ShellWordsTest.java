@@ -3,7 +3,7 @@ package io.dunlin.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.cli.outcome.BadInput;
+import io.dunlin.daemon.errors.BadInput;
 import org.junit.jupiter.api.Test;
 
 class ShellWordsTest {

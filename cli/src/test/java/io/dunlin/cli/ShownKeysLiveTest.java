@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.cli.control.ControlServer;
-import io.dunlin.cli.control.NodeUnderControl;
+import io.dunlin.daemon.api.ControlServer;
+import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;

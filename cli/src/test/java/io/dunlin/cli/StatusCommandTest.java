@@ -2,9 +2,9 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cli.control.KeysReply;
-import io.dunlin.cli.control.ServicesReply;
-import io.dunlin.cli.control.StatusReply;
+import io.dunlin.daemon.api.KeysReply;
+import io.dunlin.daemon.api.ServicesReply;
+import io.dunlin.daemon.api.StatusReply;
 import io.dunlin.node.Problem;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,9 +2,10 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cli.config.NodeFile;
-import io.dunlin.cli.control.ControlDesk;
-import io.dunlin.cli.swarm.Belonging;
+import io.dunlin.daemon.RunningNode;
+import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.config.NodeFile;
+import io.dunlin.daemon.swarm.Belonging;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 import java.nio.file.Files;

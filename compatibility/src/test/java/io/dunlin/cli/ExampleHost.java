@@ -1,6 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.daemon.HostProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

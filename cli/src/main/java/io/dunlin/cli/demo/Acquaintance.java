@@ -1,8 +1,8 @@
 package io.dunlin.cli.demo;
 
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.control.KeysReply;
-import io.dunlin.cli.control.StatusReply;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.KeysReply;
+import io.dunlin.daemon.api.StatusReply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.dunlin.cli.demo;
 
-import io.dunlin.cli.outcome.ExitCode;
+import io.dunlin.daemon.errors.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.dunlin.cli.demo;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.dunlin.cli.control.ControlClient;
 import io.dunlin.cli.demo.DemoReport.Result;
 import io.dunlin.cli.demo.DemoReport.Verdict;
 import io.dunlin.cli.demo.Topology.Workload;
-import io.dunlin.cli.swarm.NodesReply;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.NodesReply;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.dunlin.cli.demo;
 
-import io.dunlin.cli.control.ControlClient;
-import io.dunlin.cli.control.ServicesReply;
 import io.dunlin.cli.demo.DemoReport.Result;
 import io.dunlin.cli.demo.DemoReport.Verdict;
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.ServicesReply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,9 @@
 package io.dunlin.cli.gossip;
 
-import io.dunlin.cli.address.TypedAddress;
-import io.dunlin.cli.outcome.BadInput;
-import io.dunlin.cli.outcome.OneLine;
+import io.dunlin.daemon.config.KeyFile;
+import io.dunlin.daemon.config.TypedAddress;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;

@@ -2,7 +2,7 @@ package io.dunlin.cli.log;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.cli.outcome.OneLine;
+import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.wire.PrintableText;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,7 +2,7 @@ package io.dunlin.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cli.config.NodeFile;
+import io.dunlin.daemon.config.NodeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.consensus.Seat;
+import io.dunlin.cluster.raft.Seat;
 import java.util.List;
 import java.util.Optional;
 

@@ -27,7 +27,7 @@ public interface Agreement {
     /**
      * Has something changed.
      *
-     * @throws io.dunlin.cluster.link.Refused if nothing can be decided
+     * @throws io.dunlin.cluster.rpc.Refused if nothing can be decided
      */
     Outcome change(Command command) throws IOException;
 

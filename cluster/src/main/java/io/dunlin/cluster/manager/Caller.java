@@ -2,12 +2,12 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.consensus.Consensus;
-import io.dunlin.cluster.consensus.Peer;
 import io.dunlin.cluster.identity.Subject;
-import io.dunlin.cluster.link.Calls;
-import io.dunlin.cluster.link.Gate;
-import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.raft.Consensus;
+import io.dunlin.cluster.raft.Peer;
+import io.dunlin.cluster.rpc.Calls;
+import io.dunlin.cluster.rpc.Gate;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;

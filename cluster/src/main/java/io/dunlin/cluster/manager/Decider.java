@@ -1,12 +1,12 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.consensus.Consensus;
-import io.dunlin.cluster.consensus.Peer;
-import io.dunlin.cluster.consensus.Quorum;
-import io.dunlin.cluster.link.CallLinks;
-import io.dunlin.cluster.link.Calls;
-import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.raft.Consensus;
+import io.dunlin.cluster.raft.Peer;
+import io.dunlin.cluster.raft.Quorum;
+import io.dunlin.cluster.rpc.CallLinks;
+import io.dunlin.cluster.rpc.Calls;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.consensus.Consensus;
-import io.dunlin.cluster.link.CallLinks;
-import io.dunlin.cluster.link.Calls;
+import io.dunlin.cluster.raft.Consensus;
+import io.dunlin.cluster.rpc.CallLinks;
+import io.dunlin.cluster.rpc.Calls;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;

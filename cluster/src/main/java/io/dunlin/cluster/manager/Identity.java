@@ -1,10 +1,10 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.consensus.ManagerFiles;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.RootAuthority;
 import io.dunlin.cluster.identity.Tls;
+import io.dunlin.cluster.raft.ManagerFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -7,8 +7,8 @@ import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.RootAuthority;
 import io.dunlin.cluster.identity.Tls;
-import io.dunlin.cluster.link.Calls;
-import io.dunlin.cluster.link.Link;
+import io.dunlin.cluster.rpc.Calls;
+import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.state.ClusterState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -29,7 +29,7 @@ public final class Joining {
      * Joins with a token. It may be called again with the same keys, if nobody heard the answer: the node is in the swarm once.
      *
      * @param manager any of them
-     * @throws io.dunlin.cluster.link.Refused if the token does not hold
+     * @throws io.dunlin.cluster.rpc.Refused if the token does not hold
      * @throws io.dunlin.cluster.identity.Untrusted if who answers there is not of the token's swarm
      */
     public static Member join(JoinToken token, InetSocketAddress manager, String name, KeyPair keys, Clock clock)

@@ -1,6 +1,6 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.rpc.Refused;
 import java.time.Duration;
 
 /** Tracks whether a node hears from its managers, and explains why not. One thread updates it; any thread may read. */

@@ -1,15 +1,15 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.consensus.Consensus;
-import io.dunlin.cluster.consensus.DamagedLog;
-import io.dunlin.cluster.consensus.DiskFiles;
-import io.dunlin.cluster.consensus.Seat;
-import io.dunlin.cluster.consensus.Survivor;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.RootAuthority;
 import io.dunlin.cluster.identity.Subject;
-import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.raft.Consensus;
+import io.dunlin.cluster.raft.DamagedLog;
+import io.dunlin.cluster.raft.DiskFiles;
+import io.dunlin.cluster.raft.Seat;
+import io.dunlin.cluster.raft.Survivor;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Role;
 import java.io.IOException;

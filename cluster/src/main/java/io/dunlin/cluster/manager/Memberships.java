@@ -1,11 +1,11 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.consensus.DiskFiles;
-import io.dunlin.cluster.consensus.Survivor;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
-import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.manager.Joining.Member;
+import io.dunlin.cluster.raft.DiskFiles;
+import io.dunlin.cluster.raft.Survivor;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.ipam.IpamConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.identity.Seal;
-import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;

@@ -1,10 +1,10 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.consensus.Consensus;
-import io.dunlin.cluster.consensus.Peer;
-import io.dunlin.cluster.link.CallLinks;
-import io.dunlin.cluster.link.Calls;
+import io.dunlin.cluster.raft.Consensus;
+import io.dunlin.cluster.raft.Peer;
+import io.dunlin.cluster.rpc.CallLinks;
+import io.dunlin.cluster.rpc.Calls;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

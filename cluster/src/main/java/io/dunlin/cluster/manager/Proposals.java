@@ -1,6 +1,6 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.consensus.Consensus;
+import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;

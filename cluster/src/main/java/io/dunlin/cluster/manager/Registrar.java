@@ -1,14 +1,14 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
-import io.dunlin.cluster.consensus.Consensus;
-import io.dunlin.cluster.consensus.Peer;
-import io.dunlin.cluster.consensus.Seat;
 import io.dunlin.cluster.identity.Certificates;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.RootAuthority;
 import io.dunlin.cluster.identity.Subject;
-import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.raft.Consensus;
+import io.dunlin.cluster.raft.Peer;
+import io.dunlin.cluster.raft.Seat;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;

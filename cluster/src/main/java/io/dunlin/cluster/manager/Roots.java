@@ -1,9 +1,9 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.consensus.ManagerFiles;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.RootAuthority;
 import io.dunlin.cluster.identity.Seal;
+import io.dunlin.cluster.raft.ManagerFiles;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeKeys;
 import io.dunlin.cluster.state.Role;

@@ -1,7 +1,7 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.consensus.DamagedLog;
 import io.dunlin.cluster.manager.Joining.Member;
+import io.dunlin.cluster.raft.DamagedLog;
 import io.dunlin.cluster.state.NodeView;
 import java.io.Closeable;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.link.CallLinks;
-import io.dunlin.cluster.link.Calls;
-import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.rpc.CallLinks;
+import io.dunlin.cluster.rpc.Calls;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;

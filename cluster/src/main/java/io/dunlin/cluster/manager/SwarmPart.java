@@ -1,6 +1,6 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;

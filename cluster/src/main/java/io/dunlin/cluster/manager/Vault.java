@@ -4,7 +4,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.identity.RootAuthority;
 import io.dunlin.cluster.identity.Seal;
-import io.dunlin.cluster.link.Refused;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Command.SealSecretsKey;

@@ -3,14 +3,14 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
-import io.dunlin.cluster.consensus.DiskFiles;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.Untrusted;
-import io.dunlin.cluster.link.Calls;
-import io.dunlin.cluster.link.Link;
-import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.manager.Joining.Member;
+import io.dunlin.cluster.raft.DiskFiles;
+import io.dunlin.cluster.rpc.Calls;
+import io.dunlin.cluster.rpc.Link;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -224,7 +224,7 @@ public final class Worker implements Closeable {
     /**
      * Asks for a change, until it is answered.
      *
-     * @throws io.dunlin.cluster.link.Refused if managers do not take it from this node, or cannot decide
+     * @throws io.dunlin.cluster.rpc.Refused if managers do not take it from this node, or cannot decide
      * @throws IOException if no manager is reached: whether it was done is open
      */
     public Outcome change(Command command) throws IOException {
@@ -235,7 +235,7 @@ public final class Worker implements Closeable {
      * Finds a network, whether this node takes part in it or not.
      *
      * @param name or its id
-     * @throws io.dunlin.cluster.link.Refused if there is none
+     * @throws io.dunlin.cluster.rpc.Refused if there is none
      */
     public NetworkEntry network(String name) throws IOException {
         byte[] question = new ByteWriter().constant(Calls.FIND).text(name).toBytes();

@@ -1,6 +1,6 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.consensus.DiskFiles;
+import io.dunlin.cluster.raft.DiskFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -2,8 +2,8 @@ package io.dunlin.compatibility.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cli.gossip.KeyFile;
 import io.dunlin.compatibility.Release;
+import io.dunlin.daemon.config.KeyFile;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.ipsec.rotation.KeyId;

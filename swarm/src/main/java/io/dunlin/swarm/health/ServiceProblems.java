@@ -1,13 +1,13 @@
 package io.dunlin.swarm.health;
 
+import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.scheduler.TaskPlanner;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.cluster.tasks.Observed;
-import io.dunlin.cluster.tasks.ServiceTasks;
-import io.dunlin.cluster.tasks.TaskPlanner;
 import io.dunlin.node.Problem;
 import io.dunlin.swarm.tasks.CrashLoop;
 import java.time.Duration;

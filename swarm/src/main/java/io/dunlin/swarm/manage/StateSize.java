@@ -1,9 +1,9 @@
 package io.dunlin.swarm.manage;
 
+import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.tasks.ServiceTasks;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.manage;
 
+import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.tasks.ServiceTasks;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.tasks.Constraint;
-import io.dunlin.cluster.tasks.ServiceTasks;
+import io.dunlin.cluster.scheduler.Constraint;
+import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.TaskSettings;
 import java.nio.charset.StandardCharsets;

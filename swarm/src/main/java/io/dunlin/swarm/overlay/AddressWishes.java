@@ -1,8 +1,8 @@
 package io.dunlin.swarm.overlay;
 
-import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.ipam.Address;

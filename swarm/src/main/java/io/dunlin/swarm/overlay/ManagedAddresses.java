@@ -1,9 +1,9 @@
 package io.dunlin.swarm.overlay;
 
-import io.dunlin.cluster.link.Refused;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.News;
 import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;

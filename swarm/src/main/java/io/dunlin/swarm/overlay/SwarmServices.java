@@ -2,10 +2,10 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.News;
 import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.tasks.ServiceTasks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,0 @@
-/** What a node does for container runtimes that attach containers by the Container Network Interface (CNI 1.1). */
-@NullMarked
-package io.dunlin.cli.cni;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tasks of a swarm's services that are containers of the host's engine. */
-@NullMarked
-package io.dunlin.cli.containers;
-
-import org.jspecify.annotations.NullMarked;

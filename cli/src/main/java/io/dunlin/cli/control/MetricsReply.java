@@ -1,8 +1,0 @@
-package io.dunlin.cli.control;
-
-/**
- * What a node measures, as it travels.
- *
- * @param text in one of Prometheus' formats; {@code GET /metrics} answers it as it is
- */
-public record MetricsReply(String text) {}

@@ -1,5 +1,0 @@
-/** What {@code overlay-node run --docker} adds to a node: Docker's driver, on the networks that the node keeps up. */
-@NullMarked
-package io.dunlin.cli.docker;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What the program shows to browsers and scrapers over HTTP: metrics, and the page about the node. Both are read from the answers that commands get. */
-@NullMarked
-package io.dunlin.cli.web;
-
-import org.jspecify.annotations.NullMarked;

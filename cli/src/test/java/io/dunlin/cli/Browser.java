@@ -1,0 +1,106 @@
+package io.dunlin.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.testkit.NamespaceLab;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/**
+ * Headless Chromium in a network namespace, where it reaches nobody but the test's own programs. It is driven by its DevTools protocol over its standard input and output: each message ends with
+ * a zero byte. One thread.
+ */
+final class Browser {
+    /** What Chromium answers between two pages. */
+    private static final String NO_PAGE = "Cannot find default execution context";
+
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private final InputStream answers;
+    private final OutputStream commands;
+    private final String session;
+    private int number;
+
+    /**
+     * Opens a page.
+     *
+     * @param profile a directory that the browser may fill
+     */
+    Browser(NamespaceLab lab, String host, Path profile, int width, int height, String url) {
+        Process process = lab.start(
+                host,
+                "sh",
+                "-c",
+                "mkdir " + profile + "; TMPDIR=" + profile
+                        + " exec chromium --headless --no-sandbox --disable-gpu --disable-dev-shm-usage --no-first-run --disable-sync"
+                        + " --disable-background-networking --disable-component-update --remote-debugging-pipe"
+                        + " --user-data-dir=" + profile + " --window-size=" + width + "," + height
+                        + " 3<&0 4>&1 >/dev/null 2>&1");
+        this.answers = process.getInputStream();
+        this.commands = process.getOutputStream();
+        String target = call("", "Target.createTarget", JSON.createObjectNode().put("url", url))
+                .path("targetId")
+                .asText();
+        this.session = call(
+                        "",
+                        "Target.attachToTarget",
+                        JSON.createObjectNode().put("targetId", target).put("flatten", true))
+                .path("sessionId")
+                .asText();
+    }
+
+    /** The value of an expression in the page, or of its promise, as text; empty while the page is not there yet. */
+    String evaluate(String expression) {
+        JsonNode answer = call(
+                session,
+                "Runtime.evaluate",
+                JSON.createObjectNode()
+                        .put("expression", "Promise.resolve(" + expression + ").then(String)")
+                        .put("awaitPromise", true));
+        return answer.path("result").path("value").asText();
+    }
+
+    private JsonNode call(String session, String method, ObjectNode parameters) {
+        number++;
+        ObjectNode command = JSON.createObjectNode().put("id", number).put("method", method);
+        command.set("params", parameters);
+        if (!session.isEmpty()) {
+            command.put("sessionId", session);
+        }
+        try {
+            commands.write((command + "\0").getBytes(StandardCharsets.UTF_8));
+            commands.flush();
+            while (true) {
+                JsonNode answer = JSON.readTree(read());
+                if (answer.path("id").asInt() == number) {
+                    if (answer.path("error").path("message").asText().contains(NO_PAGE)) {
+                        return answer.path("result");
+                    }
+                    if (answer.has("error")) {
+                        throw new AssertionError(method + ": " + answer.path("error"));
+                    }
+                    return answer.path("result");
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(method, e);
+        }
+    }
+
+    private String read() throws IOException {
+        var message = new ByteArrayOutputStream();
+        for (int next = answers.read(); next != 0; next = answers.read()) {
+            if (next < 0) {
+                throw new IOException("the browser has ended");
+            }
+            message.write(next);
+        }
+        return message.toString(StandardCharsets.UTF_8);
+    }
+}

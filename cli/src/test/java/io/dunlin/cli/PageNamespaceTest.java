@@ -1,0 +1,90 @@
+package io.dunlin.cli;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.testkit.NamespaceLab;
+import io.dunlin.testkit.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code run --ui} as a person sees it, in Chromium. Node and browser are in one namespace, which leads nowhere. */
+@Timeout(180)
+class PageNamespaceTest {
+    /** A path that is a namespace's as well as any other, and would run a script as markup. */
+    private static final String MARKUP = "/run/netns/<img src=x onerror=document.title=1>";
+
+    @BeforeEach
+    void needsNamespaces() {
+        Optional<String> obstacle = NamespaceLab.obstacle("chromium");
+        Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
+    }
+
+    @Test
+    void showsTheNodeAndLeavesTextWhatItIs(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("node.yaml"), """
+                node: host1
+                dataPath: {address: 203.0.113.1}
+                control: %s
+                ui: 127.0.0.1:8642
+                names: {upstream: []}
+                networks:
+                  - name: backend
+                    vni: 4096
+                    subnets: [10.0.0.0/24]
+                    endpoints:
+                      - {name: web.1, addresses: [10.0.0.2], service: web}
+                      - {name: web.2, addresses: [10.0.0.3], namespace: "%s"}
+                    services: [{name: web, vips: [10.0.0.80], ports: [80]}]
+                """.formatted(directory.resolve("control.sock"), MARKUP));
+        try (var lab = new NamespaceLab(1500)) {
+            lab.host("h1", "203.0.113.1/24");
+            Process node = lab.start(
+                    "h1", OwnProgram.command("run", "--config", file.toString()).toArray(String[]::new));
+            await(() -> lab.run("h1", "curl", "-s", "http://localhost:8642/v1/status")
+                    .output()
+                    .contains("10.0.0.80"));
+            var browser = new Browser(lab, "h1", directory.resolve("profile"), 1280, 900, "http://127.0.0.1:8642/");
+
+            await(
+                    () -> browser.evaluate("document.body.innerText"),
+                    () -> browser.evaluate("document.getElementById('attention').textContent")
+                            .contains(MARKUP));
+            assertThat(browser.evaluate("document.querySelectorAll('main img').length"))
+                    .isEqualTo("0");
+            assertThat(browser.evaluate("document.title")).isEqualTo("host1 · Dunlin");
+            assertThat(browser.evaluate("document.querySelector('.rows').textContent"))
+                    .contains("web.1", "10.0.0.2", "web · healthy");
+
+            browser.evaluate("document.getElementById('tab-services').click()");
+            assertThat(browser.evaluate("document.querySelector('.rows').textContent"))
+                    .contains("10.0.0.80", "1 of 1 healthy");
+            browser.evaluate("(() => { const search = document.getElementById('search'); search.value = 'nobody';"
+                    + " search.dispatchEvent(new Event('input')); })()");
+            assertThat(browser.evaluate("document.querySelectorAll('.rows [role=row]').length"))
+                    .isEqualTo("0");
+
+            assertThat(browser.evaluate(
+                            "fetch('http://127.0.0.1:8642/v1/status', {method: 'POST'}).then(it => it.status)"))
+                    .isEqualTo("405");
+            assertThat(browser.evaluate("document.documentElement.scrollWidth <= innerWidth"))
+                    .isEqualTo("true");
+
+            // it is there and says nothing, as behind a tunnel that has lost its other end
+            Program.run(Duration.ofSeconds(10), List.of("kill", "-STOP", node.pid() + ""))
+                    .orFail();
+            await(() -> browser.evaluate("document.getElementById('health').textContent")
+                    .equals("The node does not answer"));
+        }
+    }
+}

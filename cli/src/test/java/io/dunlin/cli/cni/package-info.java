@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.cli.cni;
-
-import org.jspecify.annotations.NullMarked;

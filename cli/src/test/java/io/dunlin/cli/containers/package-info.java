@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.cli.containers;
-
-import org.jspecify.annotations.NullMarked;

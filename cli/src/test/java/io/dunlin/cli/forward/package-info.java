@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.cli.forward;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.cli.swarm;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.cli.upkeep;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.cli.web;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,203 @@
+package io.dunlin.cluster.raft;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A manager's files in a directory that is the manager's alone. Nobody else may read them: keys are among them. Once they are closed nothing changes there, whoever still tries. */
+public final class DiskFiles implements ManagerFiles, AutoCloseable {
+    private static final FileAttribute<?> OWN =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+    /** The JDK copies each write into a direct buffer of the same size, which it then keeps for the thread. */
+    private static final int SLICE_BYTES = 256 << 10;
+
+    private final Path directory;
+    private final Map<String, FileChannel> open = new HashMap<>(); // under this
+    private boolean isClosed; // under this
+
+    /**
+     * Opens a manager's directory.
+     *
+     * @param directory is made if it is not there, for its owner alone
+     */
+    public DiskFiles(Path directory) throws IOException {
+        this.directory = directory;
+        Files.createDirectories(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    @Override
+    public Optional<byte[]> read(String name) throws IOException {
+        try {
+            return Optional.of(Files.readAllBytes(directory.resolve(name)));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public byte[] read(String name, long offset, int length) throws IOException {
+        try (var file = new RandomAccessFile(directory.resolve(name).toFile(), "r")) {
+            byte[] range = new byte[length];
+            file.seek(offset);
+            file.readFully(range);
+            return range;
+        }
+    }
+
+    @Override
+    public long size(String name) throws IOException {
+        try {
+            return Files.size(directory.resolve(name));
+        } catch (NoSuchFileException e) {
+            return 0;
+        }
+    }
+
+    /** A small file that already has this content is not written again, so a restart needs no free disk space. */
+    @Override
+    public synchronized void replace(String name, byte[] content) throws IOException {
+        requireOpen();
+        if (hasContent(name, content)) {
+            forceDirectory(); // An earlier call may have failed after its rename.
+        } else {
+            replace(name, List.of(content).iterator());
+        }
+    }
+
+    private boolean hasContent(String name, byte[] content) {
+        try {
+            return content.length <= SLICE_BYTES
+                    && size(name) == content.length
+                    && Arrays.equals(read(name).orElse(null), content);
+        } catch (IOException e) {
+            return false; // Replacing an unreadable file repairs it.
+        }
+    }
+
+    @Override
+    public synchronized void replace(String name, Iterator<byte[]> parts) throws IOException {
+        requireOpen();
+        close(name);
+        Path next = directory.resolve(name + ".new");
+        Files.deleteIfExists(next); // of a crash
+        try (var file = FileChannel.open(next, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWN)) {
+            while (parts.hasNext()) {
+                write(file, parts.next());
+            }
+            file.force(true);
+        } catch (IOException e) {
+            try {
+                Files.deleteIfExists(next); // A partial copy would hold on to the last free blocks.
+            } catch (IOException second) {
+                e.addSuppressed(second);
+            }
+            throw e;
+        }
+        Files.move(next, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        forceDirectory();
+    }
+
+    @Override
+    public synchronized void append(String name, byte[] more) throws IOException {
+        FileChannel file = channel(name);
+        write(file.position(file.size()), more);
+    }
+
+    @Override
+    public synchronized void overwrite(String name, byte[] content) throws IOException {
+        write(channel(name).position(0), content);
+    }
+
+    @Override
+    public synchronized void truncate(String name, long size) throws IOException {
+        requireOpen();
+        close(name); // The file may have been replaced since it was opened.
+        if (Files.exists(directory.resolve(name))) {
+            channel(name).truncate(size).force(true);
+        }
+    }
+
+    private FileChannel channel(String name) throws IOException {
+        requireOpen();
+        FileChannel file = open.get(name);
+        if (file == null) {
+            boolean isNew = !Files.exists(directory.resolve(name));
+            file = FileChannel.open(
+                    directory.resolve(name), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OWN);
+            open.put(name, file);
+            if (isNew) {
+                forceDirectory();
+            }
+        }
+        return file;
+    }
+
+    @Override
+    public synchronized void remove(String name) throws IOException {
+        requireOpen();
+        close(name);
+        if (Files.deleteIfExists(directory.resolve(name))) {
+            forceDirectory();
+        }
+    }
+
+    private void requireOpen() throws IOException {
+        if (isClosed) {
+            throw new IOException(directory + " is closed");
+        }
+    }
+
+    private static void write(FileChannel file, byte[] bytes) throws IOException {
+        int written = 0;
+        while (written < bytes.length) {
+            written += file.write(ByteBuffer.wrap(bytes, written, Math.min(SLICE_BYTES, bytes.length - written)));
+        }
+    }
+
+    @Override
+    public synchronized void force(String name) throws IOException {
+        FileChannel file = open.get(name);
+        if (file != null) {
+            file.force(false);
+        }
+    }
+
+    /** A file's name is durable once its directory is (fsync(2)). */
+    private void forceDirectory() throws IOException {
+        try (var itself = FileChannel.open(directory, StandardOpenOption.READ)) {
+            itself.force(true);
+        }
+    }
+
+    private void close(String name) throws IOException {
+        FileChannel file = open.remove(name);
+        if (file != null) {
+            file.close();
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        isClosed = true;
+        for (String name : List.copyOf(open.keySet())) {
+            close(name);
+        }
+    }
+}

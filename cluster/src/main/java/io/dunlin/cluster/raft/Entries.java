@@ -1,0 +1,132 @@
+package io.dunlin.cluster.raft;
+
+import io.dunlin.cluster.bytes.ByteReader;
+import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.bytes.MalformedBytes;
+import io.microraft.MembershipChangeMode;
+import io.microraft.model.RaftModelFactory;
+import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
+import io.microraft.model.impl.DefaultRaftModelFactory;
+import io.microraft.model.log.LogEntry;
+import io.microraft.model.log.RaftGroupMembersView;
+import io.microraft.model.log.SnapshotChunk;
+import io.microraft.model.log.SnapshotEntry;
+import java.util.List;
+
+/** Entries of the managers' log, and snapshots of what came of them, as bytes. */
+final class Entries {
+    static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
+
+    private static final int OVERHEAD_BYTES = 40;
+
+    private Entries() {}
+
+    /** What a new leader begins its term with: nothing changes by it. */
+    record NewTerm() {
+        static final NewTerm ONE = new NewTerm();
+    }
+
+    static void write(ByteWriter out, LogEntry entry) {
+        out.number(entry.getIndex()).small(entry.getTerm());
+        switch (entry.getOperation()) {
+            case NewTerm _ -> out.small(0);
+            case Payload payload -> out.small(1).raw(payload.bytes());
+            case UpdateRaftGroupMembersOp change -> {
+                out.small(2)
+                        .all(change.getMembers(), Peer::write)
+                        .all(change.getVotingMembers(), Peer::write)
+                        .constant(change.getMode());
+                Peer.write(out, change.getEndpoint());
+            }
+            case Object other -> throw new IllegalArgumentException("no entry of ours: " + other.getClass());
+        }
+    }
+
+    static LogEntry read(ByteReader in) {
+        long index = in.number();
+        int term = in.small();
+        int kind = in.small();
+        Object operation = switch (kind) {
+            case 0 -> NewTerm.ONE;
+            case 1 -> Payload.of(in.raw());
+            case 2 ->
+                MODELS.createUpdateRaftGroupMembersOpBuilder()
+                        .setMembers(in.all(Peer::read))
+                        .setVotingMembers(in.all(Peer::read))
+                        .setMode(in.constant(MembershipChangeMode.class))
+                        .setEndpoint(Peer.read(in))
+                        .build();
+            default -> throw new MalformedBytes("no entry of the log has the kind " + kind);
+        };
+        return MODELS.createLogEntryBuilder()
+                .setIndex(index)
+                .setTerm(term)
+                .setOperation(operation)
+                .build();
+    }
+
+    /** Returns the approximate size of an entry, in the log file and in a message. */
+    static int size(Object operation) {
+        return OVERHEAD_BYTES + (operation instanceof Payload payload ? payload.size() : 0);
+    }
+
+    /** Returns a snapshot that consists of one chunk, as all of ours do. */
+    static SnapshotEntry snapshot(long index, int term, RaftGroupMembersView members, byte[] state) {
+        return snapshot(List.of(MODELS.createSnapshotChunkBuilder()
+                .setIndex(index)
+                .setTerm(term)
+                .setSnapshotChunkIndex(0)
+                .setSnapshotChunkCount(1)
+                .setOperation(state)
+                .setGroupMembersView(members)
+                .build()));
+    }
+
+    static SnapshotEntry snapshot(List<SnapshotChunk> chunks) {
+        SnapshotChunk first = chunks.getFirst();
+        return MODELS.createSnapshotEntryBuilder()
+                .setIndex(first.getIndex())
+                .setTerm(first.getTerm())
+                .setSnapshotChunks(chunks)
+                .setGroupMembersView(first.getGroupMembersView())
+                .build();
+    }
+
+    static SnapshotChunk chunk(SnapshotEntry snapshot) {
+        return (SnapshotChunk) ((List<?>) snapshot.getOperation()).getFirst();
+    }
+
+    static void write(ByteWriter out, RaftGroupMembersView members) {
+        out.number(members.getLogIndex())
+                .all(members.getMembers(), Peer::write)
+                .all(members.getVotingMembers(), Peer::write);
+    }
+
+    static RaftGroupMembersView readMembers(ByteReader in) {
+        return MODELS.createRaftGroupMembersViewBuilder()
+                .setLogIndex(in.number())
+                .setMembers(in.all(Peer::read))
+                .setVotingMembers(in.all(Peer::read))
+                .build();
+    }
+
+    static void write(ByteWriter out, SnapshotChunk chunk) {
+        out.number(chunk.getIndex())
+                .small(chunk.getTerm())
+                .small(chunk.getSnapshotChunkIndex())
+                .small(chunk.getSnapshotChunkCount())
+                .raw((byte[]) chunk.getOperation());
+        write(out, chunk.getGroupMembersView());
+    }
+
+    static SnapshotChunk readChunk(ByteReader in) {
+        return MODELS.createSnapshotChunkBuilder()
+                .setIndex(in.number())
+                .setTerm(in.small())
+                .setSnapshotChunkIndex(in.small())
+                .setSnapshotChunkCount(in.small())
+                .setOperation(in.raw())
+                .setGroupMembersView(readMembers(in))
+                .build();
+    }
+}

@@ -1,0 +1,44 @@
+package io.dunlin.cluster.raft;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the unexpected exceptions that a manager has survived, and describes the latest one for a while. Thread-safe. */
+final class InternalErrors {
+    /** On the manager's clock, which runs at twice the host's speed. */
+    private static final Duration SHOWN_FOR = Duration.ofMinutes(10);
+
+    private final LongSupplier millis;
+    private long count;
+    private long latestMillis;
+    private @Nullable String latest;
+
+    InternalErrors(LongSupplier millis) {
+        this.millis = millis;
+    }
+
+    /** @param activity what the manager was doing, such as "applying a change" */
+    synchronized void add(String activity, Throwable error) {
+        count++;
+        latestMillis = millis.getAsLong();
+        latest = "while " + activity + ": " + describe(error);
+    }
+
+    /** Names the type and the place. The message is left out, because it may quote a service's environment. */
+    static String describe(Throwable error) {
+        for (StackTraceElement frame : error.getStackTrace()) {
+            if (!frame.getClassName().startsWith("java.")) {
+                return error.getClass().getName() + " at " + frame.getFileName() + ":" + frame.getLineNumber();
+            }
+        }
+        return error.getClass().getName();
+    }
+
+    synchronized Optional<String> recent() {
+        return latest == null || millis.getAsLong() - latestMillis > SHOWN_FOR.toMillis()
+                ? Optional.empty()
+                : Optional.of("the manager had an internal error " + latest + " (" + count + " since it started)");
+    }
+}

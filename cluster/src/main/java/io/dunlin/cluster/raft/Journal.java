@@ -1,0 +1,146 @@
+package io.dunlin.cluster.raft;
+
+import io.dunlin.cluster.bytes.ByteReader;
+import io.dunlin.cluster.bytes.MalformedBytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.zip.CRC32C;
+
+/**
+ * Records in a file that only grows: mark (4) │ length (4) │ CRC-32C of the length and the record (4) │ record. A crash may tear the last ones, which are cut
+ * off then. A record that is torn while a later one is whole was durable once: the disk has lost it. An instance reads a file one record at a time.
+ */
+final class Journal {
+    private static final int MARK = 0x444C_4F47; // "DLOG"
+    private static final int HEAD = 3 * Integer.BYTES;
+    private static final int BLOCK_BYTES = 64 << 10;
+
+    private final ManagerFiles files;
+    private final String file;
+    private final long size;
+
+    Journal(ManagerFiles files, String file) throws IOException {
+        this.files = files;
+        this.file = file;
+        this.size = files.size(file);
+    }
+
+    /** Receives the records of a file in order. */
+    @FunctionalInterface
+    interface Visitor {
+        void visit(long offset, byte[] record) throws IOException;
+    }
+
+    static byte[] record(byte[] record) {
+        CRC32C sum = sum(record.length);
+        sum.update(record);
+        return ByteBuffer.allocate(HEAD + record.length)
+                .putInt(MARK)
+                .putInt(record.length)
+                .putInt((int) sum.getValue())
+                .put(record)
+                .array();
+    }
+
+    private static CRC32C sum(int length) {
+        var sum = new CRC32C();
+        sum.update(ByteBuffer.allocate(Integer.BYTES).putInt(length).flip());
+        return sum;
+    }
+
+    /**
+     * Reads a file that consists of one record, because it is always replaced as a whole.
+     *
+     * @return empty if there is no such file
+     * @throws DamagedLog if it has anything else
+     */
+    static <T> Optional<T> single(ManagerFiles files, String file, Function<ByteReader, T> parser) throws IOException {
+        var journal = new Journal(files, file);
+        if (journal.size == 0) {
+            if (files.read(file).isPresent()) {
+                throw new DamagedLog(file, "is damaged: it is empty");
+            }
+            return Optional.empty();
+        }
+        int length = journal.lengthAt(0);
+        if (length < 0 || HEAD + (long) length != journal.size) {
+            throw new DamagedLog(file, "is damaged: its length or checksum is wrong");
+        }
+        return Optional.of(parse(file, files.read(file, HEAD, length), parser));
+    }
+
+    /** Parses a record whose checksum is right. */
+    static <T> T parse(String file, byte[] record, Function<ByteReader, T> parser) throws DamagedLog {
+        try {
+            var in = new ByteReader(record);
+            T value = parser.apply(in);
+            in.end();
+            return value;
+        } catch (MalformedBytes e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    static DamagedLog unreadable(String file, MalformedBytes e) {
+        return new DamagedLog(file, "is damaged, or was written by a later version: " + e.getMessage());
+    }
+
+    /**
+     * Visits the records that are whole.
+     *
+     * @return the offset after the last whole record
+     * @throws DamagedLog if a record is torn that is not the last one
+     */
+    long scan(Visitor visitor) throws IOException {
+        long at = 0;
+        for (int length = lengthAt(at); length >= 0; length = lengthAt(at)) {
+            visitor.visit(at, files.read(file, at + HEAD, length));
+            at += HEAD + (long) length;
+        }
+        requireNoRecordAfter(at);
+        return at;
+    }
+
+    /** Reads a record again that {@link #scan} has visited. */
+    byte[] recordAt(long offset) throws IOException {
+        int length = lengthAt(offset);
+        if (length < 0) {
+            throw new DamagedLog(file, "is damaged at byte " + offset);
+        }
+        return files.read(file, offset + HEAD, length);
+    }
+
+    private void requireNoRecordAfter(long torn) throws IOException {
+        for (long start = torn + 1; start <= size - HEAD; start += BLOCK_BYTES) {
+            // Blocks overlap, so that a mark on a boundary is found.
+            int length = (int) Math.min(BLOCK_BYTES + Integer.BYTES - 1, size - start);
+            var block = ByteBuffer.wrap(files.read(file, start, length));
+            for (int i = 0; i <= length - Integer.BYTES; i++) {
+                if (block.getInt(i) == MARK && lengthAt(start + i) >= 0) {
+                    throw new DamagedLog(
+                            file, "is damaged at byte " + torn + ", and whole again from byte " + (start + i));
+                }
+            }
+        }
+    }
+
+    /** Returns the length of the record at an offset, or -1 if there is no whole one. The checksum is computed in blocks, because a damaged length can be huge. */
+    private int lengthAt(long at) throws IOException {
+        if (at > size - HEAD) {
+            return -1;
+        }
+        var head = ByteBuffer.wrap(files.read(file, at, HEAD));
+        int mark = head.getInt();
+        int length = head.getInt();
+        if (mark != MARK || length < 0 || length > size - at - HEAD) {
+            return -1;
+        }
+        CRC32C sum = sum(length);
+        for (long done = 0; done < length; done += BLOCK_BYTES) {
+            sum.update(files.read(file, at + HEAD + done, (int) Math.min(BLOCK_BYTES, length - done)));
+        }
+        return head.getInt() == (int) sum.getValue() ? length : -1;
+    }
+}

@@ -1,0 +1,253 @@
+package io.dunlin.cluster.raft;
+
+import static io.dunlin.cluster.raft.Entries.MODELS;
+import static io.dunlin.cluster.raft.StoredLog.LOG;
+import static io.dunlin.cluster.raft.StoredLog.SNAPSHOT;
+
+import io.microraft.model.log.LogEntry;
+import io.microraft.model.log.RaftGroupMembersView;
+import io.microraft.model.log.SnapshotChunk;
+import io.microraft.model.log.SnapshotEntry;
+import io.microraft.model.persistence.RaftEndpointPersistentState;
+import io.microraft.model.persistence.RaftTermPersistentState;
+import io.microraft.persistence.RaftStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes what a manager must not forget: the {@link Vote}, the entries since the last snapshot, the snapshot and the {@link Watermark}. {@link StoredLog} reads
+ * them back. After one failed write it refuses all further ones, because the log may end in half a record. Not thread-safe: confined to the manager's thread.
+ */
+final class ManagerStore implements RaftStore {
+    private final ManagerFiles files;
+    private final String swarm;
+    private final long retainedBytes;
+
+    private @Nullable RaftEndpointPersistentState self;
+    private @Nullable RaftGroupMembersView initial;
+    private @Nullable RaftTermPersistentState term;
+
+    /** Those parts of a snapshot that have come in, by their places. */
+    private final SortedMap<Integer, SnapshotChunk> chunks = new TreeMap<>();
+
+    /** The entries that are in memory. They are the same objects as in MicroRaft's log. */
+    private final NavigableMap<Long, LogEntry> entries = new TreeMap<>();
+
+    private @Nullable SnapshotEntry snapshot;
+    private Watermark watermark = Watermark.NONE;
+    private @Nullable Throwable failure;
+
+    /** @param retainedBytes how much of the log before a snapshot stays in memory, so that a follower that is slightly behind needs no snapshot */
+    ManagerStore(ManagerFiles files, String swarm, long retainedBytes) {
+        this.files = files;
+        this.swarm = swarm;
+        this.retainedBytes = retainedBytes;
+    }
+
+    /** Forgets everything, for a new seat. The vote goes last: who is killed in between finds the old seat, and begins again. */
+    static void clear(ManagerFiles files) throws IOException {
+        for (String name : List.of(Watermark.FILE, LOG, SNAPSHOT, Vote.FILE)) {
+            files.remove(name);
+        }
+    }
+
+    /** Continues from what MicroRaft is restored with. It writes nothing. */
+    void resume(Vote vote, @Nullable SnapshotEntry committed, List<LogEntry> rest) {
+        self = vote.self();
+        initial = vote.initial();
+        term = vote.term();
+        snapshot = committed;
+        rest.forEach(entry -> entries.put(entry.getIndex(), entry));
+    }
+
+    /**
+     * Makes what was read durable before the manager relies on it, and cuts off a torn end.
+     *
+     * @param logBytes the size of the log's whole records
+     * @param isAfterFailure whether to write the content to new files. After a failed fsync Linux may still show data that it will never write to the disk
+     */
+    void open(long logBytes, boolean isAfterFailure) throws IOException {
+        write(() -> {
+            files.truncate(LOG, logBytes);
+            files.truncate(Watermark.FILE, Watermark.BYTES);
+            if (isAfterFailure) {
+                if (snapshot != null) {
+                    files.replace(SNAPSHOT, StoredLog.snapshotRecord(List.of(Entries.chunk(snapshot))));
+                }
+                rewriteLog();
+            }
+            mark(lastIndex(), snapshotIndex());
+        });
+    }
+
+    /** The first write that failed. MicroRaft stops for most of them, but only logs a failed compaction. */
+    Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    private interface Write {
+        void run() throws IOException;
+    }
+
+    private void write(Write write) throws IOException {
+        if (failure != null) {
+            throw new IOException("an earlier write has failed", failure);
+        }
+        try {
+            write.run();
+        } catch (IOException | RuntimeException | Error e) {
+            failure = e;
+            throw e;
+        }
+    }
+
+    // ------------------------------------------------------------------ the vote
+
+    @Override
+    public void persistAndFlushLocalEndpoint(RaftEndpointPersistentState state) throws IOException {
+        self = state;
+        write(this::writeVote);
+    }
+
+    @Override
+    public void persistAndFlushInitialGroupMembers(RaftGroupMembersView members) throws IOException {
+        initial = members;
+        write(this::writeVote);
+    }
+
+    @Override
+    public void persistAndFlushTerm(RaftTermPersistentState state) throws IOException {
+        term = state;
+        write(this::writeVote);
+    }
+
+    /** As soon as all of it is known: a manager that is killed before has never taken part. */
+    private void writeVote() throws IOException {
+        if (self != null && initial != null && term != null) {
+            new Vote(swarm, self, initial, term).write(files);
+        }
+    }
+
+    // ------------------------------------------------------------------ the log
+
+    @Override
+    public void persistLogEntries(List<LogEntry> more) throws IOException {
+        write(() -> {
+            for (LogEntry entry : more) {
+                files.append(LOG, StoredLog.entryRecord(entry));
+                entries.put(entry.getIndex(), entry);
+            }
+        });
+    }
+
+    @Override
+    public void truncateLogEntriesFrom(long index) throws IOException {
+        write(() -> {
+            // The watermark must be durably lower first, or a crash would make the cut look like a loss.
+            mark(Math.min(watermark.durable(), index - 1), watermark.committed());
+            files.force(Watermark.FILE);
+            files.append(LOG, StoredLog.cutRecord(index));
+            entries.tailMap(index).clear();
+        });
+    }
+
+    /** Compacts the log after a snapshot. The file keeps nothing that the snapshot covers, and the memory at most {@link #retainedBytes} of it. */
+    @Override
+    public void truncateLogEntriesUntil(long index) throws IOException {
+        entries.headMap(index, true).clear();
+        long bytes = 0;
+        for (LogEntry entry :
+                entries.headMap(snapshotIndex(), true).descendingMap().values()) {
+            bytes += Entries.size(entry.getOperation());
+            if (bytes > retainedBytes) {
+                entries.headMap(entry.getIndex(), true).clear();
+                break;
+            }
+        }
+        write(this::rewriteLog);
+    }
+
+    /** Returns the index up to which entries are no longer kept in memory. */
+    long droppedIndex() {
+        return entries.isEmpty() ? snapshotIndex() : entries.firstKey() - 1;
+    }
+
+    private void rewriteLog() throws IOException {
+        files.replace(
+                LOG,
+                entries.tailMap(snapshotIndex(), false).values().stream()
+                        .map(StoredLog::entryRecord)
+                        .iterator());
+    }
+
+    private long lastIndex() {
+        return Math.max(snapshotIndex(), entries.isEmpty() ? 0 : entries.lastKey());
+    }
+
+    /** Records that an entry is committed, so that the next start can serve it before there is a leader. */
+    void committed(long index) throws IOException {
+        write(() -> mark(watermark.durable(), index));
+    }
+
+    private void mark(long durable, long committed) throws IOException {
+        var next = new Watermark(durable, Math.min(durable, Math.max(committed, watermark.committed())));
+        if (!next.equals(watermark)) {
+            next.write(files);
+            watermark = next;
+        }
+    }
+
+    // ------------------------------------------------------------------ the snapshot
+
+    long snapshotIndex() {
+        return snapshot == null ? 0 : snapshot.getIndex();
+    }
+
+    @Override
+    public void persistSnapshotChunk(SnapshotChunk chunk) {
+        chunks.values().removeIf(each -> each.getIndex() != chunk.getIndex());
+        chunks.put(chunk.getSnapshotChunkIndex(), chunk);
+    }
+
+    @Override
+    public void deleteSnapshotChunks(long index, int count) {
+        chunks.values().removeIf(each -> each.getIndex() == index);
+    }
+
+    @Override
+    public void flush() throws IOException {
+        write(() -> {
+            if (chunks.values().stream().anyMatch(each -> each.getSnapshotChunkCount() == chunks.size())) {
+                files.replace(SNAPSHOT, StoredLog.snapshotRecord(chunks.values()));
+                snapshot = Entries.snapshot(List.copyOf(chunks.values()));
+                chunks.clear();
+            }
+            files.force(LOG);
+            mark(lastIndex(), snapshotIndex());
+        });
+    }
+
+    /** Begins anew with one manager and a state, and forgets who else there was. Until the vote is written, the old seat is there. */
+    void begin(Peer manager, int newTerm, long index, byte[] state) throws IOException {
+        RaftGroupMembersView alone = MODELS.createRaftGroupMembersViewBuilder()
+                .setLogIndex(0)
+                .setMembers(List.of(manager))
+                .setVotingMembers(List.of(manager))
+                .build();
+        persistSnapshotChunk(Entries.chunk(Entries.snapshot(index, newTerm, alone, state)));
+        flush();
+        self = MODELS.createRaftEndpointPersistentStateBuilder()
+                .setLocalEndpoint(manager)
+                .setVoting(true)
+                .build();
+        initial = alone;
+        term = MODELS.createRaftTermPersistentStateBuilder().setTerm(newTerm).build();
+        writeVote();
+        files.truncate(LOG, 0);
+    }
+}

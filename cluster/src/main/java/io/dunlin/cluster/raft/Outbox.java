@@ -1,0 +1,53 @@
+package io.dunlin.cluster.raft;
+
+import static io.dunlin.cluster.raft.Entries.MODELS;
+
+import io.microraft.RaftEndpoint;
+import io.microraft.model.log.LogEntry;
+import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.RaftMessage;
+import io.microraft.transport.Transport;
+import java.util.List;
+
+/**
+ * Encodes and sends MicroRaft's messages. MicroRaft limits a batch of entries only by their number, so it is shortened here. The follower acknowledges the prefix that
+ * it got, and the leader continues from there.
+ */
+record Outbox(Consensus.Sender sender, long batchBytes) implements Transport {
+    @Override
+    public void send(RaftEndpoint target, RaftMessage message) {
+        RaftMessage bounded = message instanceof AppendEntriesRequest append ? bounded(append) : message;
+        sender.send((Peer) target, Messages.encode(target, bounded));
+    }
+
+    private RaftMessage bounded(AppendEntriesRequest append) {
+        List<LogEntry> entries = append.getLogEntries();
+        long bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            bytes += Entries.size(entries.get(i).getOperation());
+            if (bytes > batchBytes && i > 0) {
+                return withEntries(append, entries.subList(0, i));
+            }
+        }
+        return append;
+    }
+
+    private static RaftMessage withEntries(AppendEntriesRequest append, List<LogEntry> entries) {
+        return MODELS.createAppendEntriesRequestBuilder()
+                .setGroupId(append.getGroupId())
+                .setSender(append.getSender())
+                .setTerm(append.getTerm())
+                .setPreviousLogTerm(append.getPreviousLogTerm())
+                .setPreviousLogIndex(append.getPreviousLogIndex())
+                .setCommitIndex(append.getCommitIndex())
+                .setLogEntries(entries)
+                .setQuerySequenceNumber(append.getQuerySequenceNumber())
+                .setFlowControlSequenceNumber(append.getFlowControlSequenceNumber())
+                .build();
+    }
+
+    @Override
+    public boolean isReachable(RaftEndpoint endpoint) {
+        return true; // what cannot be sent is lost, as on any network
+    }
+}

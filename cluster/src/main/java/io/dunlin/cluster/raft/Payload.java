@@ -1,0 +1,30 @@
+package io.dunlin.cluster.raft;
+
+import io.dunlin.cluster.state.Request;
+
+/** The request of a log entry. It is kept encoded, so that its size in memory is known and every manager applies exactly what was stored. */
+final class Payload {
+    private final byte[] bytes;
+
+    private Payload(byte[] bytes) {
+        this.bytes = bytes;
+    }
+
+    /** @throws io.dunlin.cluster.bytes.MalformedBytes if this version cannot read the bytes as a request */
+    static Payload of(byte[] bytes) {
+        var _ = Request.read(bytes);
+        return new Payload(bytes);
+    }
+
+    byte[] bytes() {
+        return bytes;
+    }
+
+    Request request() {
+        return Request.read(bytes);
+    }
+
+    int size() {
+        return bytes.length;
+    }
+}

@@ -1,0 +1,253 @@
+package io.dunlin.cluster.raft;
+
+import io.dunlin.cluster.state.Outcome;
+import io.microraft.RaftNode;
+import io.microraft.RaftNodeStatus;
+import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.model.log.LogEntry;
+import io.microraft.model.log.SnapshotEntry;
+import io.microraft.persistence.RestoredRaftState;
+import io.microraft.report.RaftNodeReport;
+import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a MicroRaft node, from reading the manager's files to its first failure.
+ *
+ * <ol>
+ *   <li>The constructor replays the entries that are known to be committed, one at a time. MicroRaft gets a snapshot of the result and the remaining entries.
+ *   <li>{@link #start} publishes that state, repairs a torn log and starts the node.
+ *   <li>Every task of the node passes through {@link #run}, which then records the commit index, takes a snapshot if the log has grown, and looks for a failure.
+ *   <li>After {@link #stop} its tasks are dropped, which leaves the files as a crash would.
+ * </ol>
+ */
+final class RaftMember implements RaftNodeExecutor {
+    private final RaftNodeExecutor executor;
+    private final Limits limits;
+    private final ReplicatedState machine;
+    private final ManagerStore store;
+    private final Consumer<Optional<Throwable>> ended;
+    private final RaftNode node;
+    private final LogTrimmer trimmer;
+    private final long storedIndex;
+    private final long storedBytes;
+    private StoredLog.@Nullable Replayed replayed;
+    private boolean isSnapshotQueued;
+    private volatile boolean isStopped;
+
+    private final Map<Payload, CompletableFuture<Outcome>> proposals = new LinkedHashMap<>(); // under this
+    private long proposedBytes; // under this
+
+    /**
+     * Reads the files, and writes none.
+     *
+     * @param ended is told on the manager's thread why the node has ended; empty if it was removed from the Raft group
+     * @throws DamagedLog if the files have lost something
+     */
+    RaftMember(
+            Seat seat,
+            Consensus.Surroundings around,
+            Limits limits,
+            ReplicatedState machine,
+            InternalErrors errors,
+            Consumer<Optional<Throwable>> ended)
+            throws IOException {
+        this.executor = around.executor();
+        this.limits = limits;
+        this.machine = machine;
+        this.ended = ended;
+        this.store = new ManagerStore(around.files(), seat.swarm(), limits.retainedBytes());
+        var seats = new Seats(machine::state, around.clock());
+        RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
+                .setGroupId(seat.group())
+                .setConfig(limits.config())
+                .setClock(around.clock())
+                .setRandom(around.random())
+                .setExecutor(this)
+                .setTransport(new Outbox(around.send(), limits.batchBytes()))
+                .setStore(store)
+                .setModelFactory(Entries.MODELS)
+                .setRaftNodeReportListener(report -> {
+                    trimAfterSnapshot(report);
+                    seats.accept(report);
+                })
+                .setStateMachine(machine);
+        Optional<Vote> vote = Vote.read(around.files());
+        var log = new StoredLog(around.files());
+        this.storedIndex = log.lastIndex();
+        this.storedBytes = log.end();
+        if (vote.isPresent()) {
+            builder.setRestoredState(restore(vote.get(), log, errors));
+        } else if (machine.applied() > 0) {
+            throw new DamagedLog(Vote.FILE, "is missing");
+        } else {
+            builder.setLocalEndpoint(seat.self()).setInitialGroupMembers(seat.initial());
+        }
+        this.node = builder.build();
+        this.trimmer = new LogTrimmer(node);
+        seats.begin(node);
+    }
+
+    /** MicroRaft reports a snapshot before it uses its log again. */
+    private void trimAfterSnapshot(RaftNodeReport report) {
+        if (report.getReason() == RaftNodeReportReason.TAKE_SNAPSHOT) {
+            trimmer.dropUntil(store.droppedIndex());
+        }
+    }
+
+    private RestoredRaftState restore(Vote vote, StoredLog log, InternalErrors errors) throws IOException {
+        StoredLog.Replayed committed = log.replay(log.committedIndex(vote, machine.applied()), errors);
+        SnapshotEntry snapshot = log.snapshotOf(committed, vote).orElse(null);
+        List<LogEntry> rest = log.entriesAfter(committed.index());
+        store.resume(vote, snapshot, rest);
+        replayed = committed;
+        return new RestoredRaftState(
+                vote.self(),
+                vote.initial(),
+                vote.term(),
+                snapshot,
+                OldRemovals.leftOut(rest, vote.self().getLocalEndpoint()));
+    }
+
+    /** Starts the node. Must be called on the manager's thread. */
+    void start(boolean isAfterFailure) {
+        run(() -> {
+            if (replayed != null) {
+                machine.load(replayed);
+                replayed = null;
+            }
+            try {
+                store.open(storedBytes, isAfterFailure);
+            } catch (IOException e) {
+                end(Optional.of(e));
+                return;
+            }
+            var _ = node.start().whenComplete((_, failure) -> {
+                if (failure != null) {
+                    end(Optional.of(failure));
+                }
+            });
+        });
+    }
+
+    RaftNode node() {
+        return node;
+    }
+
+    /** The index of the last entry that was on the disk when it started. */
+    long storedIndex() {
+        return storedIndex;
+    }
+
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    /** Appends a request to the log. Thread-safe. The result fails if this member does not lead, stops, or has too much under way. */
+    CompletableFuture<Outcome> propose(Payload payload) {
+        var result = new CompletableFuture<Outcome>();
+        int bytes = payload.size();
+        synchronized (this) {
+            if (isStopped) {
+                return CompletableFuture.failedFuture(new IllegalStateException("the manager is stopped"));
+            }
+            if (proposals.size() >= limits.maxProposals()
+                    || !proposals.isEmpty() && proposedBytes + bytes > limits.pendingBytes()) {
+                return CompletableFuture.failedFuture(new IllegalStateException(
+                        proposals.size() + " requests of " + proposedBytes + " bytes are under way: try again later"));
+            }
+            proposals.put(payload, result);
+            proposedBytes += bytes;
+        }
+        var _ = node.<Outcome>replicate(payload).whenComplete((ordered, failure) -> {
+            forget(payload, bytes);
+            if (failure == null) {
+                result.complete(ordered.getResult());
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    private synchronized void forget(Payload payload, int bytes) {
+        proposals.remove(payload);
+        proposedBytes -= bytes;
+    }
+
+    /** Stops the node and fails its proposals. Must be called on the manager's thread. */
+    void stop() {
+        List<CompletableFuture<Outcome>> open;
+        synchronized (this) {
+            isStopped = true;
+            open = List.copyOf(proposals.values());
+        }
+        open.forEach(each -> each.completeExceptionally(new IllegalStateException("the manager has stopped")));
+    }
+
+    // ------------------------------------------------------------------ the node's tasks
+
+    @Override
+    public void execute(Runnable task) {
+        executor.execute(() -> run(task));
+    }
+
+    @Override
+    public void submit(Runnable task) {
+        executor.submit(() -> run(task));
+    }
+
+    @Override
+    public void schedule(Runnable task, long delay, TimeUnit unit) {
+        executor.schedule(() -> run(task), delay, unit);
+    }
+
+    private void run(Runnable task) {
+        if (isStopped) {
+            return;
+        }
+        try {
+            task.run();
+            if (store.failure().isPresent()
+                    || machine.failure().isPresent()
+                    || node.getStatus() == RaftNodeStatus.TERMINATED) {
+                end(Optional.empty());
+            } else if (!isStopped) {
+                store.committed(machine.applied());
+                snapshotIfLarge();
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            end(Optional.of(e));
+        }
+    }
+
+    private void snapshotIfLarge() {
+        // MicroRaft takes no snapshot at the index that it was restored with.
+        long latest = store.snapshotIndex();
+        if (!isSnapshotQueued && machine.bytesSinceSnapshot() > limits.snapshotBytes() && machine.applied() > latest) {
+            isSnapshotQueued = true;
+            var _ = node.takeSnapshot().whenComplete((_, failure) -> {
+                isSnapshotQueued = false;
+                if (failure != null) {
+                    end(Optional.of(failure));
+                }
+            });
+        }
+    }
+
+    /** MicroRaft wraps or drops the exceptions of the store and the state machine, so those are preferred as the cause. */
+    private void end(Optional<Throwable> thrown) {
+        if (!isStopped) {
+            ended.accept(store.failure().or(machine::failure).or(() -> thrown));
+            stop();
+        }
+    }
+}

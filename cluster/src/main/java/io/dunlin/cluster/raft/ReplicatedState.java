@@ -1,0 +1,147 @@
+package io.dunlin.cluster.raft;
+
+import io.dunlin.cluster.raft.Entries.NewTerm;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Request;
+import io.dunlin.cluster.state.Views;
+import io.microraft.statemachine.StateMachine;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A manager's copy of the cluster state. It stays readable while the Raft member is stopped. Not thread-safe: confined to the manager's thread. */
+final class ReplicatedState implements StateMachine {
+    private final BiConsumer<ClusterState, Predicate<String>> listener;
+    private final InternalErrors errors;
+    private ClusterState state = ClusterState.empty();
+    private long applied;
+    private long bytesSinceSnapshot;
+    private @Nullable Throwable failure;
+
+    ReplicatedState(BiConsumer<ClusterState, Predicate<String>> listener, InternalErrors errors) {
+        this.listener = listener;
+        this.errors = errors;
+    }
+
+    ClusterState state() {
+        return state;
+    }
+
+    long applied() {
+        return applied;
+    }
+
+    long bytesSinceSnapshot() {
+        return bytesSinceSnapshot;
+    }
+
+    /** Present if this copy may differ from the other managers', so that it has to be rebuilt from the disk. */
+    Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    /** Continues from the state that was replayed from the disk. */
+    void load(StoredLog.Replayed replayed) {
+        state = replayed.state();
+        applied = replayed.index();
+        bytesSinceSnapshot = replayed.bytes();
+        failure = null;
+        if (applied > 0) {
+            announce(_ -> true);
+        }
+    }
+
+    /** Applies a request. An exception is a bug that every manager meets at the same entry, so the entry is refused and the log continues. */
+    static Outcome apply(ClusterState state, Request request, InternalErrors errors) {
+        try {
+            return state.apply(request);
+        } catch (RuntimeException e) {
+            errors.add("applying " + request.command().getClass().getSimpleName(), e);
+            return Outcome.refused(
+                    Outcome.Reason.INVALID,
+                    "the managers had an internal error while applying this change: " + InternalErrors.describe(e));
+        }
+    }
+
+    @Override
+    public Object runOperation(long index, Object operation) {
+        requireIntact();
+        try {
+            applied = index;
+            bytesSinceSnapshot += Entries.size(operation);
+            return operation instanceof Payload payload ? run(payload.request()) : Outcome.DONE;
+        } catch (RuntimeException | Error e) { // An OutOfMemoryError, for example, hits only this manager.
+            failure = e;
+            throw e;
+        }
+    }
+
+    private Outcome run(Request request) {
+        Predicate<String> concerned = concerned(request);
+        Outcome outcome = apply(state, request, errors);
+        if (outcome instanceof Outcome.Done) {
+            announce(concerned);
+        }
+        return outcome;
+    }
+
+    private Predicate<String> concerned(Request request) {
+        try {
+            return Views.concerned(state, request.command());
+        } catch (RuntimeException e) {
+            errors.add("finding the nodes that a change concerns", e);
+            return _ -> true;
+        }
+    }
+
+    private void announce(Predicate<String> concerned) {
+        try {
+            listener.accept(state, concerned);
+        } catch (RuntimeException e) {
+            errors.add("announcing a change", e);
+        }
+    }
+
+    @Override
+    public void takeSnapshot(long index, Consumer<Object> chunks) {
+        requireIntact();
+        try {
+            chunks.accept(state.toBytes());
+            bytesSinceSnapshot = 0;
+        } catch (RuntimeException | Error e) {
+            failure = e;
+            throw e;
+        }
+    }
+
+    @Override
+    public void installSnapshot(long index, List<Object> chunks) {
+        if (index == applied) {
+            return; // MicroRaft starts with a snapshot of what was just loaded.
+        }
+        try {
+            state = ClusterState.read((byte[]) chunks.getFirst());
+        } catch (RuntimeException | Error e) {
+            failure = e;
+            throw e;
+        }
+        applied = index;
+        bytesSinceSnapshot = 0;
+        announce(_ -> true);
+    }
+
+    private void requireIntact() {
+        if (failure != null) {
+            throw new IllegalStateException("the state has to be rebuilt from the disk", failure);
+        }
+    }
+
+    @Override
+    public Object getNewTermOperation() {
+        return NewTerm.ONE;
+    }
+}

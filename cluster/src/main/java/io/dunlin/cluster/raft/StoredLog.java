@@ -1,0 +1,235 @@
+package io.dunlin.cluster.raft;
+
+import static io.dunlin.cluster.raft.Entries.MODELS;
+
+import io.dunlin.cluster.bytes.ByteReader;
+import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.state.ClusterState;
+import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
+import io.microraft.model.log.LogEntry;
+import io.microraft.model.log.RaftGroupMembersView;
+import io.microraft.model.log.SnapshotChunk;
+import io.microraft.model.log.SnapshotEntry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshot and the Raft log as they are on the disk, checked for completeness. Only the offsets of the entries are in memory, so a log of any size can be
+ * opened. It changes no file.
+ */
+final class StoredLog {
+    static final String LOG = "log";
+    static final String SNAPSHOT = "snapshot";
+
+    private static final int ENTRY = 1;
+
+    /** From an index on entries hold no more: another leader had others there. */
+    private static final int CUT = 2;
+
+    private final Journal journal;
+    private final @Nullable SnapshotEntry snapshot;
+    private final Watermark watermark;
+    private final NavigableMap<Long, Long> offsets = new TreeMap<>();
+    private final NavigableMap<Long, RaftGroupMembersView> memberships = new TreeMap<>();
+    private final long end;
+
+    /** @throws DamagedLog if a file is damaged, or entries are missing */
+    StoredLog(ManagerFiles files) throws IOException {
+        this.snapshot =
+                Journal.single(files, SNAPSHOT, StoredLog::parseSnapshot).orElse(null);
+        this.watermark = Watermark.read(files);
+        this.journal = new Journal(files, LOG);
+        this.end = journal.scan(this::index);
+        offsets.headMap(snapshotIndex(), true).clear();
+        memberships.headMap(snapshotIndex(), true).clear();
+        requireNoGap();
+        requireEntry(watermark.durable(), "it had reached");
+    }
+
+    // ------------------------------------------------------------------ the format
+
+    static byte[] entryRecord(LogEntry entry) {
+        var out = new ByteWriter().small(ENTRY);
+        Entries.write(out, entry);
+        return Journal.record(out.toBytes());
+    }
+
+    static byte[] cutRecord(long index) {
+        return Journal.record(new ByteWriter().small(CUT).number(index).toBytes());
+    }
+
+    static byte[] snapshotRecord(Collection<SnapshotChunk> chunks) {
+        return Journal.record(new ByteWriter().all(chunks, Entries::write).toBytes());
+    }
+
+    private static SnapshotEntry parseSnapshot(ByteReader in) {
+        List<SnapshotChunk> chunks = in.all(Entries::readChunk);
+        if (chunks.isEmpty()) {
+            throw new MalformedBytes("the snapshot has no parts");
+        }
+        return Entries.snapshot(chunks);
+    }
+
+    /** A record of the log: it voids all entries from its index on, and may put a new one there. */
+    private record Change(long index, @Nullable LogEntry entry) {
+        static Change parse(ByteReader in) {
+            if (in.small() == CUT) {
+                return new Change(in.number(), null);
+            }
+            LogEntry entry = Entries.read(in);
+            return new Change(entry.getIndex(), entry);
+        }
+    }
+
+    private void index(long offset, byte[] record) throws DamagedLog {
+        Change change = Journal.parse(LOG, record, Change::parse);
+        offsets.tailMap(change.index()).clear();
+        memberships.tailMap(change.index()).clear();
+        LogEntry entry = change.entry();
+        if (entry == null) {
+            return;
+        }
+        offsets.put(change.index(), offset);
+        if (entry.getOperation() instanceof UpdateRaftGroupMembersOp update) {
+            memberships.put(
+                    change.index(),
+                    MODELS.createRaftGroupMembersViewBuilder()
+                            .setLogIndex(change.index())
+                            .setMembers(update.getMembers())
+                            .setVotingMembers(update.getVotingMembers())
+                            .build());
+        }
+    }
+
+    // ------------------------------------------------------------------ completeness
+
+    private void requireNoGap() throws DamagedLog {
+        long expected = snapshotIndex() + 1;
+        for (long index : offsets.keySet()) {
+            if (index != expected && expected == 1) {
+                throw new DamagedLog(SNAPSHOT, "is missing, or the log is damaged: the log starts at entry " + index);
+            }
+            if (index != expected) {
+                throw new DamagedLog(LOG, "is damaged: entries " + expected + " to " + (index - 1) + " are missing");
+            }
+            expected++;
+        }
+    }
+
+    /** @param witness says who knows of the entry, as the start of a sentence that ends with it */
+    void requireEntry(long index, String witness) throws DamagedLog {
+        if (lastIndex() < index) {
+            throw new DamagedLog(
+                    LOG,
+                    "is damaged" + (lastIndex() == 0 ? ", or the snapshot is missing" : "") + ": it ends at entry "
+                            + lastIndex() + ", but " + witness + " entry " + index);
+        }
+    }
+
+    // ------------------------------------------------------------------ the content
+
+    private long snapshotIndex() {
+        return snapshot == null ? 0 : snapshot.getIndex();
+    }
+
+    long lastIndex() {
+        return offsets.isEmpty() ? snapshotIndex() : offsets.lastKey();
+    }
+
+    /** Returns the size of the log file without a torn end. */
+    long end() {
+        return end;
+    }
+
+    /** Whether this manager is the only voter, so that no other one can commit or overwrite an entry. */
+    boolean isOnlyVoter(Vote vote) {
+        return List.copyOf(membersAt(lastIndex(), vote.initial()).getVotingMembers())
+                .equals(List.of(vote.self().getLocalEndpoint()));
+    }
+
+    /**
+     * Returns the index up to which the stored entries are known to be committed.
+     *
+     * @param applied the last entry that this process has applied
+     */
+    long committedIndex(Vote vote, long applied) {
+        long known = Math.max(snapshotIndex(), Math.max(watermark.committed(), applied));
+        return isOnlyVoter(vote) ? lastIndex() : Math.min(known, lastIndex());
+    }
+
+    private RaftGroupMembersView membersAt(long index, RaftGroupMembersView initial) {
+        Map.Entry<Long, RaftGroupMembersView> latest = memberships.floorEntry(index);
+        if (latest != null) {
+            return latest.getValue();
+        }
+        return snapshot == null ? initial : snapshot.getGroupMembersView();
+    }
+
+    private LogEntry entryAt(long offset) throws IOException {
+        return Objects.requireNonNull(
+                Journal.parse(LOG, journal.recordAt(offset), Change::parse).entry());
+    }
+
+    List<LogEntry> entriesAfter(long index) throws IOException {
+        var entries = new ArrayList<LogEntry>();
+        for (long offset : offsets.tailMap(index, false).values()) {
+            entries.add(entryAt(offset));
+        }
+        return entries;
+    }
+
+    /**
+     * The state after an entry.
+     *
+     * @param term of that entry
+     * @param bytes the size of the entries that were applied on top of the stored snapshot
+     */
+    record Replayed(ClusterState state, long index, int term, long bytes) {}
+
+    /** Applies the entries up to an index to the snapshot's state, reading one at a time. */
+    Replayed replay(long index, InternalErrors errors) throws IOException {
+        ClusterState state = snapshotState();
+        int term = snapshot == null ? 0 : snapshot.getTerm();
+        long bytes = 0;
+        for (long offset : offsets.headMap(index, true).values()) {
+            LogEntry entry = entryAt(offset);
+            if (entry.getOperation() instanceof Payload payload) {
+                var _ = ReplicatedState.apply(state, payload.request(), errors);
+            }
+            term = entry.getTerm();
+            bytes += Entries.size(entry.getOperation());
+        }
+        return new Replayed(state, index, term, bytes);
+    }
+
+    private ClusterState snapshotState() throws DamagedLog {
+        try {
+            return snapshot == null
+                    ? ClusterState.empty()
+                    : ClusterState.read((byte[]) Entries.chunk(snapshot).getOperation());
+        } catch (MalformedBytes e) {
+            throw Journal.unreadable(SNAPSHOT, e);
+        }
+    }
+
+    /** Returns a snapshot of a replayed state; empty before the first entry. */
+    Optional<SnapshotEntry> snapshotOf(Replayed replayed, Vote vote) {
+        if (replayed.index() == snapshotIndex()) {
+            return Optional.ofNullable(snapshot);
+        }
+        return Optional.of(Entries.snapshot(
+                replayed.index(),
+                replayed.term(),
+                membersAt(replayed.index(), vote.initial()),
+                replayed.state().toBytes()));
+    }
+}

@@ -1,0 +1,115 @@
+package io.dunlin.cluster.raft;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Restarts a manager's Raft member whenever it ends, with exponential backoff. MicroRaft ends a member for good when a write fails, and also when it is removed from
+ * the group, although a learner that was removed for its silence is added again later. Its state is confined to the manager's thread; the getters are thread-safe.
+ */
+final class Supervisor {
+    // These times are on the manager's clock, which runs at twice the host's speed.
+    private static final Duration FIRST_DELAY = Duration.ofMillis(500);
+    private static final Duration MAX_DELAY = Duration.ofSeconds(4);
+
+    /** A member that ran for this long starts over with the first delay. */
+    private static final Duration STABLE = Duration.ofSeconds(30);
+
+    private static final String PROBE = "probe";
+
+    /** Without this much free space a restarted member could win an election, only to fail at its first entries. */
+    private static final int PROBE_BYTES = 128 << 10;
+
+    private final Seat seat;
+    private final Consensus.Surroundings around;
+    private final Limits limits;
+    private final ReplicatedState machine;
+    private final InternalErrors errors;
+    private volatile RaftMember member;
+    private volatile Optional<String> stoppedBy = Optional.empty();
+    private volatile long startedMillis;
+    private Duration delay = FIRST_DELAY;
+    private boolean isClosed;
+
+    /** @throws DamagedLog if the files have lost something */
+    Supervisor(Seat seat, Consensus.Surroundings around, Limits limits, ReplicatedState machine, InternalErrors errors)
+            throws IOException {
+        this.seat = seat;
+        this.around = around;
+        this.limits = limits;
+        this.machine = machine;
+        this.errors = errors;
+        this.startedMillis = around.clock().millis();
+        this.member = new RaftMember(seat, around, limits, machine, errors, this::ended);
+    }
+
+    void start() {
+        around.executor().execute(() -> member.start(false));
+    }
+
+    /** The latest member, which may be stopped. */
+    RaftMember member() {
+        return member;
+    }
+
+    long startedMillis() {
+        return startedMillis;
+    }
+
+    /** The failure that keeps the member from running. */
+    Optional<String> stoppedBy() {
+        return stoppedBy;
+    }
+
+    private void ended(Optional<Throwable> cause) {
+        if (around.clock().millis() - startedMillis > STABLE.toMillis()) {
+            delay = FIRST_DELAY;
+        }
+        retry(cause);
+    }
+
+    private void retry(Optional<Throwable> cause) {
+        stoppedBy = cause.map(this::describe);
+        around.executor().schedule(this::restart, delay.toMillis(), TimeUnit.MILLISECONDS);
+        delay = Duration.ofMillis(Math.min(2 * delay.toMillis(), MAX_DELAY.toMillis()));
+    }
+
+    private String describe(Throwable cause) {
+        if (cause instanceof DamagedLog) {
+            return "its file " + cause.getMessage();
+        }
+        if (cause instanceof IOException) {
+            return "it cannot write to its disk: " + cause.getMessage();
+        }
+        errors.add("running Raft", cause);
+        return "it failed with " + InternalErrors.describe(cause);
+    }
+
+    private void restart() {
+        if (isClosed) {
+            return;
+        }
+        try {
+            around.files().replace(PROBE, List.of(new byte[PROBE_BYTES]).iterator());
+            around.files().remove(PROBE);
+            member = new RaftMember(seat, around, limits, machine, errors, this::ended);
+        } catch (IOException | RuntimeException | Error e) {
+            retry(Optional.of(e));
+            return;
+        }
+        startedMillis = around.clock().millis();
+        member.start(true);
+        if (!member.isStopped()) {
+            stoppedBy = Optional.empty();
+        }
+    }
+
+    /** Stops the member for good. Must be called on the manager's thread. */
+    void close() {
+        isClosed = true;
+        member.stop();
+    }
+}

@@ -1,0 +1,66 @@
+package io.dunlin.cluster.raft;
+
+import static io.dunlin.cluster.raft.Entries.MODELS;
+
+import io.dunlin.cluster.bytes.ByteReader;
+import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.bytes.MalformedBytes;
+import io.microraft.RaftEndpoint;
+import io.microraft.model.log.RaftGroupMembersView;
+import io.microraft.model.persistence.RaftEndpointPersistentState;
+import io.microraft.model.persistence.RaftTermPersistentState;
+import java.io.IOException;
+import java.util.Optional;
+
+/** The content of the file {@value #FILE}: a manager's seat, its current term and whom it voted for. */
+record Vote(
+        String swarm, RaftEndpointPersistentState self, RaftGroupMembersView initial, RaftTermPersistentState term) {
+    static final String FILE = "vote";
+
+    /**
+     * Reads the file.
+     *
+     * @return empty if the manager has never taken part
+     * @throws DamagedLog if the file is damaged, or is missing although there is a log
+     */
+    static Optional<Vote> read(ManagerFiles files) throws IOException {
+        Optional<Vote> vote = Journal.single(files, FILE, Vote::parse);
+        if (vote.isEmpty() && files.size(StoredLog.LOG) + files.size(StoredLog.SNAPSHOT) > 0) {
+            throw new DamagedLog(FILE, "is missing");
+        }
+        return vote;
+    }
+
+    private static Vote parse(ByteReader in) {
+        String swarm = in.text();
+        RaftEndpointPersistentState self = MODELS.createRaftEndpointPersistentStateBuilder()
+                .setLocalEndpoint(Peer.read(in))
+                .setVoting(in.flag())
+                .build();
+        RaftTermPersistentState term = MODELS.createRaftTermPersistentStateBuilder()
+                .setTerm(in.small())
+                .setVotedFor(in.flag() ? Peer.read(in) : null)
+                .build();
+        RaftGroupMembersView initial = Entries.readMembers(in);
+        if (initial.getMembers().isEmpty()) {
+            throw new MalformedBytes("nobody founded the swarm");
+        }
+        return new Vote(swarm, self, initial, term);
+    }
+
+    void write(ManagerFiles files) throws IOException {
+        RaftEndpoint votedFor = term.getVotedFor();
+        var out = new ByteWriter().text(swarm);
+        Peer.write(out, self.getLocalEndpoint());
+        out.flag(self.isVoting()).small(term.getTerm()).flag(votedFor != null);
+        if (votedFor != null) {
+            Peer.write(out, votedFor);
+        }
+        Entries.write(out, initial);
+        files.replace(FILE, Journal.record(out.toBytes()));
+    }
+
+    Seat seat() {
+        return new Seat(swarm, (Peer) initial.getMembers().iterator().next(), (Peer) self.getLocalEndpoint());
+    }
+}

@@ -1,0 +1,198 @@
+package io.dunlin.cluster.rpc;
+
+import io.dunlin.cluster.bytes.MalformedBytes;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+
+/** The port that a manager listens on. Each connection has a virtual thread, which answers one call after the other. */
+public final class Gate implements Closeable {
+    /** Connections that have not shown yet who they are, or have no certificate. Beyond it the oldest one ends: whoever belongs here needs milliseconds. */
+    private static final int MOST_STRANGERS = 64;
+
+    private static final Duration PATIENCE_WITH_STRANGERS = Duration.ofSeconds(10);
+
+    /** Whoever has a certificate and nothing to say for longer connects again. */
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private static final Duration FRAME_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The pause after a failed accept. Without file descriptors it fails at once, and the loop would spin. */
+    static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
+
+    private final ServerSocket server;
+    private final Supplier<SSLContext> tls;
+    private final Supplier<Callee> callees;
+    private final Deque<Socket> strangers = new ArrayDeque<>(); // under itself
+    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Quotas quotas = new Quotas(FRAME_TIMEOUT);
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile String trouble = "";
+
+    /** The node whose quota a connection counts against. */
+    public record Client(String node, boolean isManager) {}
+
+    /** Answers the calls of one connection. */
+    public interface Callee {
+        /**
+         * Identifies the caller; empty if it has no valid certificate, which limits it to small frames.
+         *
+         * @param shown the caller's certificate; empty: it has none
+         */
+        Optional<Client> identify(Optional<X509Certificate> shown);
+
+        /**
+         * Does what is asked for.
+         *
+         * @param shown the same
+         * @throws Refused if it does not do it
+         */
+        byte[] answer(Optional<X509Certificate> shown, byte[] question) throws IOException;
+    }
+
+    private Gate(ServerSocket server, Supplier<SSLContext> tls, Supplier<Callee> callees) {
+        this.server = server;
+        this.tls = tls;
+        this.callees = callees;
+    }
+
+    /**
+     * Listens.
+     *
+     * @param tls asked for each connection, as certificates are renewed
+     * @param callees one for each connection
+     * @throws IOException if the port is taken
+     */
+    public static Gate open(InetSocketAddress at, Supplier<SSLContext> tls, Supplier<Callee> callees)
+            throws IOException {
+        var server = new ServerSocket();
+        try {
+            server.bind(at);
+        } catch (IOException e) {
+            server.close();
+            throw new IOException(
+                    "cannot listen on " + at.getHostString() + ":" + at.getPort() + ": " + e.getMessage(), e);
+        }
+        return serve(server, tls, callees);
+    }
+
+    static Gate serve(ServerSocket server, Supplier<SSLContext> tls, Supplier<Callee> callees) {
+        var gate = new Gate(server, tls, callees);
+        Thread.ofVirtual().name("dunlin-gate").start(gate::run);
+        return gate;
+    }
+
+    /** Where it listens. */
+    public InetSocketAddress address() {
+        return (InetSocketAddress) server.getLocalSocketAddress();
+    }
+
+    /** Returns why connections cannot be accepted; empty if they can. */
+    public String trouble() {
+        return trouble;
+    }
+
+    private void run() {
+        while (!server.isClosed()) {
+            try {
+                Socket plain = server.accept();
+                trouble = "";
+                open.add(plain);
+                admit(plain);
+                Thread.ofVirtual().name("dunlin-link").start(() -> serve(plain));
+            } catch (IOException e) {
+                if (server.isClosed()) {
+                    return;
+                }
+                trouble = "this manager cannot accept connections: " + e.getMessage();
+                if (isClosedAfterBackoff()) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private boolean isClosedAfterBackoff() {
+        try {
+            return closed.await(ACCEPT_BACKOFF.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    private void admit(Socket plain) throws IOException {
+        synchronized (strangers) {
+            strangers.add(plain);
+            if (strangers.size() > MOST_STRANGERS) {
+                strangers.remove().close();
+            }
+        }
+    }
+
+    private void isKnown(Socket plain) {
+        synchronized (strangers) {
+            strangers.remove(plain);
+        }
+    }
+
+    private void serve(Socket plain) {
+        try (plain;
+                Link link = Link.accept(plain, tls.get(), PATIENCE_WITH_STRANGERS)) {
+            Callee callee = callees.get();
+            Optional<X509Certificate> shown = link.certificate();
+            Optional<Client> client = callee.identify(shown);
+            while (client.isEmpty()) { // a signing request with a token takes less than 1 KiB
+                link.send(reply(callee, shown, link.receive(Quotas.SMALL_FRAME)));
+            }
+            isKnown(plain);
+            link.patience(PATIENCE);
+            try (Quotas.Ticket ticket = quotas.admit(client.get(), plain)) {
+                while (true) {
+                    int length = link.receiveLength(ticket.maxFrame());
+                    ticket.beginCall(length);
+                    link.send(reply(callee, shown, link.receiveBody(length)));
+                    ticket.endCall();
+                }
+            }
+        } catch (IOException e) {
+            // it has ended, or is no caller of ours
+        } finally {
+            open.remove(plain);
+            isKnown(plain);
+        }
+    }
+
+    private static byte[] reply(Callee callee, Optional<X509Certificate> shown, byte[] question) throws IOException {
+        try {
+            return Link.answer(callee.answer(shown, question), "");
+        } catch (Refused e) {
+            return Link.answer(null, String.valueOf(e.getMessage()));
+        } catch (MalformedBytes e) {
+            return Link.answer(null, "this manager does not know what is asked for, upgrade it: " + e.getMessage());
+        }
+    }
+
+    /** Ends all connections. */
+    @Override
+    public void close() throws IOException {
+        server.close();
+        closed.countDown();
+        for (Socket each : open) {
+            each.close();
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.dunlin.cluster.rpc;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Bounds the connections and the request memory of authenticated callers, for each node and in total. Managers and
+ * workers have separate budgets, so that workers cannot starve Raft. Thread-safe.
+ */
+final class Quotas {
+    /** Frames up to this size need no budget: the number of connections bounds their sum. */
+    static final int SMALL_FRAME = 16 << 10;
+
+    static final int MAX_WORKER_FRAME = 1 << 20;
+    static final int MAX_CONNECTIONS_PER_WORKER = 64;
+
+    /** A manager forwards the requests of many workers at the same time. */
+    private static final int MAX_CONNECTIONS_PER_MANAGER = 512;
+
+    /** One for a node's watch and one for its requests. No other node can take these away. */
+    private static final int RESERVED_CONNECTIONS = 2;
+
+    /** The connections of all workers together, beyond the reserved ones. */
+    static final int MAX_SHARED_CONNECTIONS = 512;
+
+    static final int BYTES_PER_WORKER = 2 * MAX_WORKER_FRAME;
+    static final int BYTES_OF_ALL_WORKERS = 16 * MAX_WORKER_FRAME;
+
+    private final Duration timeout;
+    private final Semaphore workerBytes = new Semaphore(BYTES_OF_ALL_WORKERS);
+    private final Semaphore managerBytes = new Semaphore(Link.MOST_BYTES);
+    private final Map<Gate.Client, Share> shares = new HashMap<>(); // guarded by this
+    private int sharedConnections; // guarded by this
+
+    /** What one node holds. */
+    private static final class Share {
+        final Set<Ticket> connections = new LinkedHashSet<>();
+        final Semaphore bytes;
+
+        Share(int maxBytes) {
+            this.bytes = new Semaphore(maxBytes);
+        }
+    }
+
+    /** @param timeout how long a frame waits for its budget */
+    Quotas(Duration timeout) {
+        this.timeout = timeout;
+    }
+
+    /**
+     * Admits a connection. At the limit it replaces the node's oldest idle connection, which may lead to an address that
+     * the node no longer has.
+     *
+     * @throws IOException if the node is at its limit and all of its connections are busy
+     */
+    synchronized Ticket admit(Gate.Client client, Closeable connection) throws IOException {
+        Share share =
+                shares.computeIfAbsent(client, _ -> new Share(client.isManager() ? Link.MOST_BYTES : BYTES_PER_WORKER));
+        if (isFull(client, share.connections.size())) {
+            Optional<Ticket> idle =
+                    share.connections.stream().filter(each -> !each.isBusy).findFirst();
+            Ticket replaced = idle.orElseThrow(() -> new IOException(
+                    "node " + client.node() + " already has " + share.connections.size() + " calls in progress"));
+            remove(replaced);
+            replaced.connection.close();
+        }
+        if (isShared(client, share.connections.size())) {
+            sharedConnections++;
+        }
+        var ticket = new Ticket(client, share, connection);
+        share.connections.add(ticket);
+        return ticket;
+    }
+
+    private boolean isFull(Gate.Client client, int open) {
+        return open >= (client.isManager() ? MAX_CONNECTIONS_PER_MANAGER : MAX_CONNECTIONS_PER_WORKER)
+                || isShared(client, open) && sharedConnections >= MAX_SHARED_CONNECTIONS;
+    }
+
+    private static boolean isShared(Gate.Client client, int others) {
+        return !client.isManager() && others >= RESERVED_CONNECTIONS;
+    }
+
+    private void remove(Ticket ticket) {
+        Set<Ticket> connections = ticket.share.connections;
+        if (connections.remove(ticket) && isShared(ticket.client, connections.size())) {
+            sharedConnections--;
+        }
+    }
+
+    /** One admitted connection. Its methods are for the thread that serves it. */
+    final class Ticket implements AutoCloseable {
+        private final Gate.Client client;
+        private final Share share;
+        private final Closeable connection;
+        private volatile boolean isBusy;
+        private int reserved;
+
+        private Ticket(Gate.Client client, Share share, Closeable connection) {
+            this.client = client;
+            this.share = share;
+            this.connection = connection;
+        }
+
+        int maxFrame() {
+            return client.isManager() ? Link.MOST_BYTES : MAX_WORKER_FRAME;
+        }
+
+        private Semaphore total() {
+            return client.isManager() ? managerBytes : workerBytes;
+        }
+
+        /** Reserves the memory for a request until {@link #endCall}, and waits for it if others hold it. */
+        void beginCall(int length) throws IOException {
+            isBusy = true;
+            int bytes = Math.max(0, length - SMALL_FRAME);
+            acquire(share.bytes, bytes);
+            try {
+                acquire(total(), bytes);
+            } catch (IOException e) {
+                share.bytes.release(bytes);
+                throw e;
+            }
+            reserved = bytes;
+        }
+
+        private void acquire(Semaphore budget, int bytes) throws IOException {
+            try {
+                if (!budget.tryAcquire(bytes, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                    throw new IOException("no memory for a request of node " + client.node());
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted");
+            }
+        }
+
+        void endCall() {
+            total().release(reserved);
+            share.bytes.release(reserved);
+            reserved = 0;
+            isBusy = false;
+        }
+
+        @Override
+        public void close() {
+            endCall();
+            synchronized (Quotas.this) {
+                remove(this);
+                if (share.connections.isEmpty()) {
+                    shares.remove(client, share);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.dunlin.cluster.scheduler;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the nodes for one service's tasks, one after the other. A task goes where the service has fewest, then where there are fewest at all. */
+final class Choice {
+    private final String service;
+    private final ServiceTasks wanted;
+    private final Collection<Candidate> candidates;
+
+    /** The groups that a node is in, outermost first, for the service's {@linkplain ServiceTasks#spread preferences}. */
+    private final Map<Candidate, List<String>> groups = new HashMap<>();
+
+    Choice(String service, ServiceTasks wanted, Collection<Candidate> candidates) {
+        this.service = service;
+        this.wanted = wanted;
+        this.candidates = candidates;
+        for (Candidate candidate : wanted.spread().isEmpty() ? List.<Candidate>of() : candidates) {
+            var path = new ArrayList<String>();
+            var text = new StringBuilder();
+            for (String key : wanted.spread()) {
+                path.add(text.append(Constraint.valueOf(candidate.node(), key))
+                        .append('\n')
+                        .toString());
+            }
+            groups.put(candidate, path);
+        }
+    }
+
+    /** Returns the node that the next task fits best, and counts the task there; empty: no node takes it. */
+    Optional<Candidate> take() {
+        Map<String, Integer> inGroup = new HashMap<>();
+        groups.forEach((candidate, path) ->
+                path.forEach(group -> inGroup.merge(group, candidate.tasksOf(service), Integer::sum)));
+        @Nullable Candidate best = null;
+        for (Candidate each : candidates) {
+            if (each.refusal(service, wanted).isEmpty() && (best == null || isBetter(each, best, inGroup))) {
+                best = each;
+            }
+        }
+        if (best != null) {
+            best.add(service, wanted);
+        }
+        return Optional.ofNullable(best);
+    }
+
+    private boolean isBetter(Candidate one, Candidate other, Map<String, Integer> inGroup) {
+        for (int i = 0; i < wanted.spread().size(); i++) {
+            int difference = inGroup.getOrDefault(pathOf(one).get(i), 0)
+                    - inGroup.getOrDefault(pathOf(other).get(i), 0);
+            if (difference != 0) {
+                return difference < 0;
+            }
+        }
+        int difference = one.tasksOf(service) - other.tasksOf(service);
+        return difference < 0 || difference == 0 && one.tasks() < other.tasks();
+    }
+
+    private List<String> pathOf(Candidate candidate) {
+        return Objects.requireNonNull(groups.get(candidate));
+    }
+
+    /** How many nodes refuse the service, by reason. */
+    String refusals() {
+        Map<String, Long> reasons = candidates.stream()
+                .collect(Collectors.groupingBy(
+                        candidate -> candidate.refusal(service, wanted), TreeMap::new, Collectors.counting()));
+        return reasons.isEmpty()
+                ? "no node has offered to run tasks yet"
+                : reasons.entrySet().stream()
+                        .map(reason ->
+                                reason.getValue() + (reason.getValue() == 1 ? " is " : " are ") + reason.getKey())
+                        .collect(Collectors.joining(", "));
+    }
+}

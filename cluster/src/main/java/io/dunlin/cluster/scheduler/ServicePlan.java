@@ -1,0 +1,310 @@
+package io.dunlin.cluster.scheduler;
+
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskPhase;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Plans the tasks of one service: first {@link #tidy}, then {@link #complete} once all services have done the former, as each has to count what the others keep.
+ */
+final class ServicePlan {
+    private final String service;
+    private final ServiceTasks wanted;
+    private final Map<String, Candidate> candidates;
+    private final Observed observed;
+
+    /** By slot, or by node where the service runs on every one. */
+    private final Map<String, Seat> seats = new TreeMap<>();
+
+    final List<TaskEntry> begun = new ArrayList<>();
+    final List<String> ended = new ArrayList<>();
+
+    /** Why the service does not get all its tasks, for people; empty: it does. */
+    String waits = "";
+
+    /** How long it takes until the next task can be exchanged, if only time is missing. */
+    Duration again = TaskPlanner.Step.NEVER;
+
+    ServicePlan(
+            String service,
+            ServiceTasks wanted,
+            Map<String, Candidate> candidates,
+            Collection<TaskEntry> tasks,
+            Observed observed) {
+        this.service = service;
+        this.wanted = wanted;
+        this.candidates = candidates;
+        this.observed = observed;
+        for (TaskEntry task : tasks) {
+            Seat seat = seats.computeIfAbsent(key(task), _ -> new Seat(task.slot()));
+            if (task.isWanted()) {
+                seat.tasks.add(task);
+            } else {
+                boolean isEnding = !isLost(task) && !isUnheard(task);
+                seat.isEnding |= isEnding;
+                if (isEnding) {
+                    countOn(task).ifPresent(node -> node.addEnding(wanted));
+                }
+            }
+        }
+        seats.values().forEach(Seat::sort);
+        seats.values().removeIf(seat -> seat.isEmpty() && !seat.isEnding);
+    }
+
+    private String key(TaskEntry task) {
+        return wanted.isOnEveryNode() ? task.node() : Integer.toString(task.slot());
+    }
+
+    private boolean isLost(TaskEntry task) {
+        Candidate candidate = candidates.get(task.node());
+        return candidate == null || candidate.isLost();
+    }
+
+    /** Whether its node should have heard of it long ago, and has not said so. */
+    private boolean isUnheard(TaskEntry task) {
+        return observed.deaf().contains(task.node())
+                && (task.phase() == TaskPhase.ASSIGNED || !task.isWanted() && task.phase() != TaskPhase.ENDING);
+    }
+
+    /** Whether a task can stay where it is. One that has done all that was wanted is not done again elsewhere. */
+    private boolean isWellPlaced(TaskEntry task) {
+        Candidate candidate = candidates.get(task.node());
+        return task.phase() == TaskPhase.COMPLETE && isCurrent(task)
+                || candidate != null && candidate.canKeep(wanted) && !isUnheard(task);
+    }
+
+    /** Finds the task that runs what is wanted now, where it can stay. */
+    private Optional<TaskEntry> current(Seat seat) {
+        return seat.tasks.stream()
+                .filter(this::isCurrent)
+                .filter(this::isWellPlaced)
+                .findFirst();
+    }
+
+    private boolean isCurrent(TaskEntry task) {
+        return task.run().equals(wanted.run());
+    }
+
+    // ------------------------------------------------------------------ what there is
+
+    /** Ends what has a successor that runs, and what is too much. The rest is counted on its nodes. */
+    void tidy() {
+        for (Seat seat : seats.values()) {
+            Optional<TaskEntry> kept = current(seat);
+            boolean isTaken = kept.filter(TaskEntry::isRunning).isPresent();
+            endAll(
+                    seat,
+                    task -> !task.equals(kept.orElse(null))
+                            && (isTaken
+                                    || kept.isPresent() && isCurrent(task) && isWellPlaced(task)
+                                    || isUseless(task)));
+        }
+        for (Seat seat : seats.values()) {
+            seat.tasks.forEach(task -> countOn(task).ifPresent(node -> node.add(service, wanted)));
+        }
+        if (!wanted.isOnEveryNode()) {
+            endSurplus();
+        }
+    }
+
+    /** A service that runs on every node has no other place for what a node is not to run. What is on a lost node stays: it may run. */
+    private boolean isUseless(TaskEntry task) {
+        return wanted.isOnEveryNode() && !isLost(task) && !isWellPlaced(task);
+    }
+
+    private interface Choosing {
+        boolean isEnded(TaskEntry task);
+    }
+
+    private void endAll(Seat seat, Choosing which) {
+        for (TaskEntry task : List.copyOf(seat.tasks)) {
+            if (which.isEnded(task)) {
+                seat.tasks.remove(task);
+                seat.isEnding |= !isLost(task);
+                ended.add(task.id());
+            }
+        }
+    }
+
+    private Optional<Candidate> countOn(TaskEntry task) {
+        return Optional.ofNullable(candidates.get(task.node()));
+    }
+
+    private void endSurplus() {
+        List<Seat> taken = new ArrayList<>(
+                seats.values().stream().filter(seat -> !seat.isEmpty()).toList());
+        while (taken.size() > wanted.replicas()) {
+            Seat least = taken.stream()
+                    .max(Comparator.comparingInt((Seat seat) -> isLost(seat.tasks.getFirst()) ? 1 : 0)
+                            .thenComparingInt(seat -> tasksBeside(seat, true))
+                            .thenComparingInt(seat -> tasksBeside(seat, false))
+                            .thenComparingInt(seat -> seat.slot))
+                    .orElseThrow();
+            taken.remove(least);
+            least.tasks.forEach(task -> countOn(task).ifPresent(node -> node.remove(service, wanted)));
+            endAll(least, _ -> true);
+        }
+    }
+
+    private int tasksBeside(Seat seat, boolean isOfService) {
+        return countOn(seat.tasks.getFirst())
+                .map(node -> isOfService ? node.tasksOf(service) : node.tasks())
+                .orElse(0);
+    }
+
+    // ------------------------------------------------------------------ what is missing
+
+    /** Whether some task still runs what the service ran before its last change. */
+    boolean isChanging() {
+        return tasks().anyMatch(task -> !isCurrent(task));
+    }
+
+    /** Whether a task fails that runs what the service runs since its last change. */
+    boolean isFailing() {
+        return tasks().anyMatch(task -> isCurrent(task) && task.phase() == TaskPhase.FAILED);
+    }
+
+    private Stream<TaskEntry> tasks() {
+        return seats.values().stream().flatMap(seat -> seat.tasks.stream());
+    }
+
+    /** Begins what is missing, and exchanges what is outdated. */
+    void complete(Supplier<String> ids) {
+        var choice = new Choice(service, wanted, candidates.values());
+        replaceMisplaced(choice, ids);
+        if (wanted.isOnEveryNode()) {
+            completeNodes(ids);
+        } else {
+            completeSlots(choice, ids);
+        }
+        exchange(choice, ids);
+    }
+
+    private void completeNodes(Supplier<String> ids) {
+        for (Candidate candidate : candidates.values()) {
+            if (!seats.containsKey(candidate.id())
+                    && candidate.refusal(service, wanted).isEmpty()) {
+                candidate.add(service, wanted);
+                begin(0, candidate, ids);
+            }
+        }
+    }
+
+    private void completeSlots(Choice choice, Supplier<String> ids) {
+        Set<Integer> slots = new HashSet<>();
+        seats.values().forEach(seat -> slots.add(seat.slot));
+        int missing = wanted.replicas() - seats.size();
+        for (int slot = 1; missing > 0; slot++) {
+            if (slots.contains(slot)) {
+                continue;
+            }
+            Optional<Candidate> node = choice.take();
+            if (node.isEmpty()) {
+                waits = missing + " of " + wanted.replicas() + " tasks find no node: " + choice.refusals();
+                return;
+            }
+            begin(slot, node.get(), ids);
+            missing--;
+        }
+    }
+
+    private void begin(int slot, Candidate node, Supplier<String> ids) {
+        begun.add(TaskEntry.of(ids.get(), service, slot, node.id(), wanted.run()));
+    }
+
+    /** Finds other nodes for tasks whose own are lost, drained or no longer fit. What still runs there goes on until its successor runs. */
+    private void replaceMisplaced(Choice choice, Supplier<String> ids) {
+        for (Seat seat : seats.values()) {
+            if (wanted.isOnEveryNode() || seat.isEmpty() || seat.tasks.stream().anyMatch(this::isWellPlaced)) {
+                continue;
+            }
+            Optional<Candidate> node = choice.take();
+            if (node.isPresent()) {
+                begin(seat.slot, node.get(), ids);
+            } else {
+                waits = "task " + seat.slot + " finds no other node: " + choice.refusals();
+                endAll(seat, this::isOnDrainedNode);
+            }
+        }
+    }
+
+    private boolean isOnDrainedNode(TaskEntry task) {
+        return countOn(task).filter(Candidate::isDrained).isPresent() && !isLost(task);
+    }
+
+    private void exchange(Choice choice, Supplier<String> ids) {
+        List<Seat> outdated = seats.values().stream()
+                .filter(seat -> !seat.isEmpty()
+                        && current(seat).isEmpty()
+                        && seat.tasks.stream().anyMatch(this::isWellPlaced))
+                .toList();
+        if (outdated.isEmpty()) {
+            return;
+        }
+        int atATime = wanted.renewal().atATime();
+        long busy = begun.size()
+                + seats.values().stream().filter(this::isBeingExchanged).count();
+        long free = atATime == 0 ? outdated.size() : atATime - busy;
+        for (Seat seat : outdated) {
+            if (free <= 0) {
+                return;
+            }
+            boolean isStartFirst = wanted.renewal().isStartFirst();
+            if (!isStartFirst) { // their room is free then
+                seat.tasks.forEach(task -> countOn(task).ifPresent(node -> node.remove(service, wanted)));
+            }
+            Optional<Candidate> node = wanted.isOnEveryNode() ? sameNode(seat) : choice.take();
+            if (node.isEmpty()) {
+                waits = "task " + seat.slot + " stays as it is, as no node takes another one: " + choice.refusals();
+                if (!isStartFirst) {
+                    seat.tasks.forEach(task -> countOn(task).ifPresent(there -> there.add(service, wanted)));
+                }
+                continue; // another one may be on a node that does
+            }
+            free--;
+            if (isStartFirst) {
+                begin(seat.slot, node.get(), ids);
+            } else {
+                endAll(seat, _ -> true);
+            }
+        }
+    }
+
+    private Optional<Candidate> sameNode(Seat seat) {
+        return countOn(seat.tasks.getFirst())
+                .filter(node -> node.refusal(service, wanted).isEmpty());
+    }
+
+    /** Whether the next exchange has to wait for this one. */
+    private boolean isBeingExchanged(Seat seat) {
+        if (seat.isEmpty()) {
+            return seat.isEnding;
+        }
+        Optional<TaskEntry> current = current(seat);
+        if (current.isEmpty()) {
+            return false;
+        }
+        if (!current.get().isRunning()) {
+            return true;
+        }
+        Duration left = wanted.renewal()
+                .pause()
+                .minus(observed.running().getOrDefault(current.get().id(), Duration.ZERO));
+        if (left.isPositive()) {
+            again = Collections.min(List.of(again, left, ServiceTasks.MAX_PAUSE));
+        }
+        return left.isPositive();
+    }
+}

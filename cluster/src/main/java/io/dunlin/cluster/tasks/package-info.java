@@ -1,5 +1,0 @@
-/** Which node runs which task of a service. Pure decisions: the same nodes, services and tasks give the same plan. */
-@NullMarked
-package io.dunlin.cluster.tasks;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.cluster.consensus;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.cluster.link;
-
-import org.jspecify.annotations.NullMarked;

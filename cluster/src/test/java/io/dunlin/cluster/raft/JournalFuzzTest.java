@@ -1,0 +1,27 @@
+package io.dunlin.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Random;
+
+/** Any bytes as a file of records: damaged, or records that are the beginning of the file again. */
+class JournalFuzzTest {
+    @FuzzTest
+    void readsAnyFile(byte[] file) {
+        try {
+            var again = new ByteArrayOutputStream();
+            var disk = new SimulatedDisk(new Random(1));
+            disk.replace("log", file);
+            new Journal(disk, "log").scan((_, record) -> again.writeBytes(Journal.record(record)));
+            assertThat(again.toByteArray()).isEqualTo(Arrays.copyOf(file, again.size()));
+        } catch (DamagedLog e) {
+            assertThat(e).hasMessageStartingWith("log is damaged at byte ");
+        } catch (IOException e) {
+            throw new AssertionError("only damage is to be told of a file in memory", e);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.dunlin.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class JournalTest {
+    private static final List<String> RECORDS = List.of("one", "", "three");
+
+    private static byte[] file() {
+        var file = new ByteArrayOutputStream();
+        RECORDS.forEach(each -> file.writeBytes(Journal.record(each.getBytes(StandardCharsets.UTF_8))));
+        return file.toByteArray();
+    }
+
+    private static List<String> read(byte[] file) throws IOException {
+        var disk = new SimulatedDisk(new Random(1));
+        disk.replace("log", file);
+        var records = new ArrayList<String>();
+        new Journal(disk, "log").scan((_, record) -> records.add(new String(record, StandardCharsets.UTF_8)));
+        return records;
+    }
+
+    @Test
+    void aWholeRecordIsFoundAtAnyDistanceAfterADamagedOne() {
+        for (int length = 65_515; length < 65_530; length++) { // around the end of the first block that is searched
+            var file = new ByteArrayOutputStream();
+            file.writeBytes(Journal.record(new byte[length]));
+            file.writeBytes(Journal.record(new byte[1]));
+            byte[] damaged = file.toByteArray();
+            damaged[100] ^= 1;
+            assertThatThrownBy(() -> read(damaged)).isInstanceOf(DamagedLog.class);
+        }
+    }
+
+    @Test
+    void whateverTheLastRecordsLostTheOthersAreThere() throws IOException {
+        byte[] file = file();
+        assertThat(read(file)).isEqualTo(RECORDS);
+        for (int length = 0; length < file.length; length++) {
+            List<String> left = read(Arrays.copyOf(file, length));
+            assertThat(left).isEqualTo(RECORDS.subList(0, left.size()));
+        }
+        file[file.length - 1] ^= 1;
+        assertThat(read(file)).containsExactly("one", "");
+    }
+
+    @Test
+    void aRecordThatIsDamagedWhileALaterOneIsWholeIsALoss() {
+        for (int at = 0; at < Journal.record("one".getBytes(StandardCharsets.UTF_8)).length; at++) {
+            byte[] file = file();
+            file[at] ^= 4;
+            assertThatThrownBy(() -> read(file))
+                    .isInstanceOf(DamagedLog.class)
+                    .hasMessageStartingWith("log is damaged at byte 0, and whole again from byte 15");
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.dunlin.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Random;
+
+/**
+ * Any bytes as one of a manager's files, beside two that are as they should be: damaged, or a log without gaps. The first byte says which file. Its
+ * records have the right sums, as the disk's mistakes are {@link JournalFuzzTest}'s.
+ */
+class ManagerStoreFuzzTest {
+    private static final String[] NAMES = {Vote.FILE, StoredLog.LOG, StoredLog.SNAPSHOT};
+
+    private static SimulatedDisk ofOneManager() throws IOException {
+        var files = new SimulatedDisk(new Random(1));
+        new ManagerStore(files, "s1", 0).begin(new Peer("m1", 1), 3, 7, new byte[] {1, 2, 3});
+        return files;
+    }
+
+    @FuzzTest
+    void restoresAnyFile(byte[] input) throws IOException {
+        if (input.length == 0) {
+            return;
+        }
+        String name = NAMES[Math.floorMod(input[0], NAMES.length)];
+        SimulatedDisk files = ofOneManager();
+        files.replace(name, Journal.record(Arrays.copyOfRange(input, 1, input.length)));
+        try {
+            assertThat(Vote.read(files)).isPresent();
+            var log = new StoredLog(files);
+            assertThat(log.end()).isEqualTo(files.size(StoredLog.LOG));
+            assertThat(log.entriesAfter(0)).allMatch(entry -> entry.getIndex() == log.lastIndex());
+        } catch (DamagedLog e) {
+            assertThat(e.getMessage()).contains("damaged");
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.dunlin.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** A manager's files that are whole, and say what this version does not know. */
+class ManagerStoreTest {
+    @Test
+    void aSeatThatCannotBeReadIsDamage() throws Exception {
+        var files = new SimulatedDisk(new Random(1));
+        files.replace(Vote.FILE, Journal.record(new byte[] {0, 0, 0, 1, 's', 0, 0, 0}));
+        assertThatThrownBy(() -> Consensus.seat(files)).isInstanceOf(DamagedLog.class);
+    }
+
+    @Test
+    void aSnapshotWithoutPartsIsDamage() throws Exception {
+        var files = new SimulatedDisk(new Random(1));
+        new ManagerStore(files, "s1", 0).begin(new Peer("m1", 1), 3, 7, new byte[] {1});
+        files.replace(StoredLog.SNAPSHOT, Journal.record(new byte[Integer.BYTES]));
+        assertThatThrownBy(() -> new StoredLog(files)).isInstanceOf(DamagedLog.class);
+    }
+}

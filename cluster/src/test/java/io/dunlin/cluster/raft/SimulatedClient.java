@@ -1,0 +1,89 @@
+package io.dunlin.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Request;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node that attaches and detaches endpoints of its own, one after the other, and knows which have to be attached. It asks again until it is answered.
+ */
+final class SimulatedClient {
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final int ENDPOINTS = 6;
+
+    private final SimulatedManagers managers;
+    private final String id;
+    private final Set<String> there = new TreeSet<>();
+    private long number;
+    private @Nullable Request open;
+    private boolean hasEnded;
+    int answers;
+
+    SimulatedClient(SimulatedManagers managers, String id) {
+        this.managers = managers;
+        this.id = id;
+    }
+
+    void next() {
+        if (hasEnded) {
+            return;
+        }
+        number++;
+        String endpoint = "e" + managers.random.nextInt(ENDPOINTS);
+        Command command = there.contains(endpoint)
+                ? new Command.Detach(SimulatedManagers.NETWORK, id, endpoint)
+                : new Command.Attach(SimulatedManagers.NETWORK, id, endpoint, List.of());
+        open = new Request(id, number, number, managers.nowMillis(), command);
+        send(open);
+    }
+
+    private void send(Request request) {
+        if (!request.equals(open)) {
+            return;
+        }
+        managers.askAny(request, outcome -> answered(request, outcome));
+        managers.time.after(PATIENCE.toNanos(), () -> send(request));
+    }
+
+    private void answered(Request request, Outcome outcome) {
+        if (!request.equals(open)) {
+            return; // answered before
+        }
+        assertThat(outcome).as("%s", request).isEqualTo(Outcome.DONE);
+        open = null;
+        answers++;
+        switch (request.command()) {
+            case Command.Attach attach -> there.add(attach.endpoint());
+            case Command.Detach detach -> there.remove(detach.endpoint());
+            default -> throw new AssertionError(request);
+        }
+        managers.time.after(Duration.ofMillis(managers.random.nextInt(200)).toNanos(), this::next);
+    }
+
+    /** Asks for nothing new. */
+    void end() {
+        hasEnded = true;
+    }
+
+    boolean isAnswered() {
+        return open == null;
+    }
+
+    void check(ClusterState state) {
+        assertThat(IntStream.range(0, ENDPOINTS)
+                        .mapToObj(number -> "e" + number)
+                        .filter(endpoint -> !state.addresses(SimulatedManagers.NETWORK, id, endpoint)
+                                .isEmpty()))
+                .as("endpoints of %s", id)
+                .containsExactlyInAnyOrderElementsOf(there);
+    }
+}

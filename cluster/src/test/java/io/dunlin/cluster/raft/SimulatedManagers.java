@@ -1,0 +1,351 @@
+package io.dunlin.cluster.raft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Request;
+import io.dunlin.cluster.state.Role;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.testkit.VirtualTime;
+import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.model.message.AppendEntriesRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Managers on virtual time, with the real consensus, the real state and the real files' bytes. Messages are lost, doubled, late and out of order; managers are cut
+ * off and killed, and their disks tear what was not durable. All that happens follows from the seed.
+ */
+final class SimulatedManagers {
+    static final String SWARM = "s1";
+    static final String NETWORK = "shared";
+
+    /** As often as a node compares its role with the swarm's. */
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    /** Small enough that short histories take snapshots by count and by size, drop entries and split batches. */
+    static final Limits LIMITS = new Limits(60, 4000, 300, 500, 200, 1 << 20);
+
+    final Random random;
+    final VirtualTime time = new VirtualTime();
+    final SimulatedOperator operator = new SimulatedOperator(this, "m0");
+    final Map<String, Host> hosts = new TreeMap<>();
+    final Set<String> failures = new HashSet<>();
+    int largestBatch;
+    double loss;
+    private Set<String> part = Set.of();
+    long kills;
+    long changes;
+
+    private final Clock clock = ((InstantSource)
+                    () -> Instant.ofEpochMilli(1_800_000_000_000L + time.now() / 1_000_000))
+            .withZone(ZoneOffset.UTC);
+
+    /** @param managers hosts that are managers in the end: the first one founds the swarm, and the others are added */
+    SimulatedManagers(long seed, int managers) {
+        this.random = new Random(seed);
+        for (int i = 0; i < managers; i++) {
+            hosts.put("m" + i, new Host("m" + i));
+        }
+        var founder = new Peer("m0", 1);
+        host("m0").sit(new Seat(SWARM, founder, founder));
+        tell();
+    }
+
+    Host host(String id) {
+        return requireNonNull(hosts.get(id));
+    }
+
+    /** Now and then each host hears from some manager whether it is one, as nodes do through their sessions. */
+    private void tell() {
+        Host from = any();
+        Host to = any();
+        if (!isCut(from.id, to.id)) {
+            from.consensus().ifPresent(each -> to.hear(each));
+        }
+        time.after(Duration.ofMillis(100).toNanos(), this::tell);
+    }
+
+    private boolean isCut(String one, String other) {
+        return part.contains(one) != part.contains(other);
+    }
+
+    long nowMillis() {
+        return clock.millis();
+    }
+
+    void run(Duration duration) {
+        time.pass(duration.toNanos());
+    }
+
+    /** Cuts each manager off from those that are not on its side of the cut. */
+    void cutAtRandom() {
+        var one = new HashSet<String>();
+        hosts.keySet().forEach(id -> {
+            if (random.nextBoolean()) {
+                one.add(id);
+            }
+        });
+        part = one;
+    }
+
+    void heal() {
+        part = Set.of();
+        loss = 0;
+    }
+
+    Host any() {
+        return List.copyOf(hosts.values()).get(random.nextInt(hosts.size()));
+    }
+
+    /** Begins the swarm, with all hosts as managers, and as many workers c0, c1 and so on. */
+    void found(int workers) {
+        var first = NodeEntry.of("m0", "host", Role.MANAGER, 1, nowMillis());
+        operator.ask(new Command.Found(SWARM, first, "root", IpamConfig.defaults(), 4789), this::mustBeDone);
+        for (String id : hosts.keySet()) {
+            if (!id.equals("m0")) {
+                add(id, Role.MANAGER);
+            }
+        }
+        operator.ask(new Command.CreateNetwork(NetworkEntry.of(NETWORK, NETWORK)), this::mustBeDone);
+        for (int i = 0; i < workers; i++) {
+            add("c" + i, Role.WORKER);
+        }
+        until(() -> operator.isAnswered() && consensus("m0").quorum().voting().size() == hosts.size());
+    }
+
+    private void add(String id, Role role) {
+        operator.ask(new Command.AddNode(NodeEntry.of(id, "host", role, 1, nowMillis()), ""), this::mustBeDone);
+    }
+
+    private void mustBeDone(Outcome outcome) {
+        if (!outcome.equals(Outcome.DONE)) {
+            throw new AssertionError(outcome.toString());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return hosts.values().stream()
+                .map(host -> host.id + " "
+                        + host.consensus()
+                                .map(each -> each.seat().self() + " of " + each.quorum() + ", leader " + each.leader()
+                                        + ", applied " + each.applied())
+                                .orElse("is none"))
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Lets time pass until it is so, a minute at most. */
+    void until(BooleanSupplier condition) {
+        for (int i = 0; i < 600 && !condition.getAsBoolean(); i++) {
+            run(Duration.ofMillis(100));
+        }
+        if (!condition.getAsBoolean()) {
+            throw new AssertionError("not within a minute: " + this);
+        }
+    }
+
+    Consensus consensus(String id) {
+        return host(id).consensus().orElseThrow(() -> new AssertionError(id + " is no manager"));
+    }
+
+    /** A host that may be a manager. */
+    final class Host implements RaftNodeExecutor {
+        final String id;
+        final SimulatedDisk disk = new SimulatedDisk(random);
+        Consumer<ClusterState> listener = _ -> {};
+        private int life;
+        private @Nullable Seat seat;
+        private @Nullable Consensus consensus;
+
+        /** The log's index up to which it has heard what it is: what is older counts no more. */
+        private long heard;
+
+        Host(String id) {
+            this.id = id;
+        }
+
+        /** Hears what it is by a manager's state. */
+        private void hear(Consensus manager) {
+            if (manager.applied() <= heard || seat != null && manager.needs(seat.self())) {
+                return;
+            }
+            heard = manager.applied();
+            Optional<NodeEntry> self = manager.state().nodes().stream()
+                    .filter(node -> node.id().equals(id))
+                    .findFirst();
+            boolean isManager = self.isPresent() && self.get().role() == Role.MANAGER;
+            Seat wanted = isManager ? new Seat(SWARM, manager.seat().founder(), Peer.of(self.get())) : null;
+            if (!Objects.equals(wanted, seat)) {
+                changes++;
+                life++;
+                consensus = null;
+                sit(wanted);
+            }
+        }
+
+        private void sit(@Nullable Seat other) {
+            seat = other;
+            start();
+        }
+
+        Optional<Consensus> consensus() {
+            return Optional.ofNullable(consensus);
+        }
+
+        void start() {
+            if (seat == null) {
+                return;
+            }
+            try {
+                consensus = Consensus.start(
+                        seat,
+                        new Consensus.Surroundings(
+                                clock,
+                                new Random(random.nextLong()),
+                                this,
+                                this::send,
+                                disk,
+                                (state, _) -> listener.accept(state)),
+                        LIMITS);
+            } catch (DamagedLog e) {
+                throw new UncheckedIOException(id + " has lost something", e);
+            } catch (IOException e) { // Its disk is too full to take a new seat. Seating tries again as well.
+                retry(RETRY);
+            }
+        }
+
+        void kill(Duration absence) {
+            if (consensus == null) {
+                return;
+            }
+            kills++;
+            life++;
+            consensus = null;
+            disk.crash();
+            retry(absence);
+        }
+
+        /** Its host is gone, as far as anybody knows. */
+        void lose() {
+            kill(Duration.ofDays(1));
+        }
+
+        /** Has it go on alone. */
+        void takeOver() throws IOException {
+            life++;
+            consensus = null;
+            sit(Survivor.takeOver(disk, id));
+        }
+
+        private void retry(Duration absence) {
+            int ofLife = life;
+            time.after(absence.toNanos(), () -> {
+                if (ofLife == life) {
+                    start();
+                }
+            });
+        }
+
+        private void send(Peer to, byte[] message) {
+            if (Messages.decode(message).message() instanceof AppendEntriesRequest append
+                    && append.getLogEntries().size() > 1) {
+                largestBatch = Math.max(largestBatch, message.length);
+            }
+            Host other = hosts.get(to.node());
+            if (other == null || isCut(id, to.node())) {
+                return;
+            }
+            int copies = random.nextInt(50) == 0 ? 2 : 1;
+            for (int i = 0; i < copies; i++) {
+                if (random.nextDouble() >= loss) {
+                    int millis = random.nextInt(40) == 0 ? random.nextInt(3000) : 1 + random.nextInt(10);
+                    time.after(
+                            Duration.ofMillis(millis).toNanos(),
+                            () -> other.consensus().ifPresent(each -> each.receive(id, message)));
+                }
+            }
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            submit(task);
+        }
+
+        @Override
+        public void submit(Runnable task) {
+            schedule(task, 0, TimeUnit.NANOSECONDS);
+        }
+
+        @Override
+        public void schedule(Runnable task, long delay, TimeUnit unit) {
+            int ofLife = life;
+            time.after(unit.toNanos(delay), () -> {
+                if (ofLife != life) {
+                    return;
+                }
+                task.run();
+                consensus().flatMap(Consensus::internalError).ifPresent(failures::add);
+            });
+        }
+    }
+
+    /** One that is there. */
+    Consensus survivor() {
+        return hosts.values().stream()
+                .flatMap(host -> host.consensus().stream())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The host that leads, by what one that is there says. */
+    String leader() {
+        return survivor().leader().orElseThrow().node();
+    }
+
+    /** Asks the manager that leads, by what another one says, and hears the answer if there is one. */
+    void askAny(Request request, Consumer<Outcome> answered) {
+        List<Host> there =
+                hosts.values().stream().filter(each -> each.consensus != null).toList();
+        if (!there.isEmpty()) {
+            Host host = there.get(random.nextInt(there.size()));
+            Host leader = host.consensus()
+                    .flatMap(Consensus::leader)
+                    .map(peer -> host(peer.node()))
+                    .orElse(host);
+            ask(leader, request, answered);
+        }
+    }
+
+    private void ask(Host host, Request request, Consumer<Outcome> answered) {
+        host.consensus().ifPresent(each -> {
+            var _ = each.ask(request).whenComplete((outcome, failure) -> {
+                if (failure == null) {
+                    time.after(0, () -> answered.accept(outcome)); // a future would keep what it throws to itself
+                }
+            });
+        });
+    }
+}

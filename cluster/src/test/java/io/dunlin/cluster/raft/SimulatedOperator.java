@@ -1,0 +1,55 @@
+package io.dunlin.cluster.raft;
+
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Request;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+
+/** A node that asks for one thing after the other, each until it is answered, of whichever manager is there. */
+final class SimulatedOperator {
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    private final SimulatedManagers managers;
+    final String id;
+    private final Deque<Asked> open = new ArrayDeque<>();
+    private long number = 1;
+
+    private record Asked(Request request, Consumer<Outcome> answered) {}
+
+    /** @param id of a node of the swarm */
+    SimulatedOperator(SimulatedManagers managers, String id) {
+        this.managers = managers;
+        this.id = id;
+    }
+
+    void ask(Command command, Consumer<Outcome> answered) {
+        number++;
+        open.add(new Asked(new Request(id, number, number, managers.nowMillis(), command), answered));
+        if (open.size() == 1) {
+            send(open.element());
+        }
+    }
+
+    private void send(Asked asked) {
+        if (!asked.equals(open.peek())) {
+            return;
+        }
+        managers.askAny(asked.request(), outcome -> {
+            if (asked.equals(open.peek())) {
+                open.remove();
+                asked.answered().accept(outcome);
+                if (!open.isEmpty()) {
+                    send(open.element());
+                }
+            }
+        });
+        managers.time.after(PATIENCE.toNanos(), () -> send(asked));
+    }
+
+    boolean isAnswered() {
+        return open.isEmpty();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.cluster.raft;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,29 @@
+package io.dunlin.cluster.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.Test;
+
+class GateTest {
+    @Test
+    void acceptBacksOffAndReportsWhenDescriptorsRunOut() throws Exception {
+        var attempts = new LinkedBlockingQueue<Long>();
+        var server = new ServerSocket() {
+            @Override
+            public Socket accept() throws IOException {
+                attempts.add(System.nanoTime());
+                throw new IOException("Too many open files");
+            }
+        };
+        try (Gate gate = Gate.serve(server, Assertions::fail, Assertions::fail)) {
+            long first = attempts.take();
+            assertThat(attempts.take() - first).isGreaterThanOrEqualTo(Gate.ACCEPT_BACKOFF.toNanos());
+            assertThat(gate.trouble()).contains("Too many open files");
+        }
+    }
+}

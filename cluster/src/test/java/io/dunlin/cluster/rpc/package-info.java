@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.cluster.rpc;
+
+import org.jspecify.annotations.NullMarked;

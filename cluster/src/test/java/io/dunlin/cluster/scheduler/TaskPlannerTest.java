@@ -1,0 +1,312 @@
+package io.dunlin.cluster.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.cluster.scheduler.ServiceTasks.Renewal;
+import io.dunlin.cluster.state.Availability;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Resources;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.cluster.state.TaskReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class TaskPlannerTest {
+    private final TaskSwarm swarm = new TaskSwarm();
+
+    @BeforeEach
+    void threeNodes() {
+        swarm.add("a", "east");
+        swarm.add("b", "east");
+        swarm.add("c", "west");
+    }
+
+    private static ServiceTasks tasks(int replicas) {
+        return ServiceTasks.of(TaskSwarm.PROGRAM, "v1", replicas);
+    }
+
+    private static ServiceTasks renewed(String run, Renewal renewal) {
+        return new ServiceTasks(run, TaskSwarm.PROGRAM, 3, List.of(), List.of(), Resources.NONE, 0, renewal);
+    }
+
+    private List<String> nodes(String service) {
+        return swarm.running(service).stream().map(TaskEntry::node).sorted().toList();
+    }
+
+    // ------------------------------------------------------------------ where they run
+
+    @Test
+    void tasksAreSpreadOverZonesBeforeNodes() {
+        swarm.create(
+                "web",
+                new ServiceTasks(
+                        "v1",
+                        TaskSwarm.PROGRAM,
+                        4,
+                        List.of(),
+                        List.of("node.labels.zone"),
+                        Resources.NONE,
+                        0,
+                        Renewal.DEFAULT));
+        swarm.settle();
+        assertThat(nodes("web")).containsExactly("a", "b", "c", "c");
+    }
+
+    @Test
+    void saysWhyTasksWait() {
+        swarm.lost.add("c");
+        swarm.create(
+                "web",
+                new ServiceTasks(
+                        "v1",
+                        TaskSwarm.PROGRAM,
+                        3,
+                        List.of(Constraint.parse("node.hostname != a")),
+                        List.of(),
+                        new Resources(600, 0),
+                        0,
+                        Renewal.DEFAULT));
+        assertThat(swarm.step().waiting())
+                .containsEntry(
+                        "web",
+                        "2 of 3 tasks find no node: 1 is lost, 1 is not node.hostname!=a, 1 is without that much processor time");
+    }
+
+    @Test
+    void nodesThatCannotRunATaskGetNone() {
+        swarm.create("web", ServiceTasks.of("image", "nginx", 1));
+        assertThat(swarm.step().waiting().get("web")).contains("3 are not able to run its kind of tasks (image)");
+    }
+
+    @Test
+    void oneTaskRunsOnEveryNodeThatFits() {
+        swarm.create("agent", tasks(ServiceTasks.ON_EVERY_NODE));
+        swarm.settle();
+        assertThat(nodes("agent")).containsExactly("a", "b", "c");
+        swarm.add("d", "west");
+        swarm.set("b", Availability.DRAIN, "east");
+        swarm.lost.add("c");
+        swarm.settle();
+        assertThat(nodes("agent")).containsExactly("a", "d");
+        swarm.lost.clear();
+        swarm.settle();
+        assertThat(nodes("agent")).containsExactly("a", "c", "d");
+    }
+
+    // ------------------------------------------------------------------ how they make way
+
+    @Test
+    void aLostNodesTaskStaysInTheListUntilItsSuccessorRuns() {
+        swarm.create("web", tasks(3));
+        swarm.settle();
+        swarm.lost.add("b");
+        swarm.step();
+        assertThat(swarm.state.tasks()).hasSize(4).allMatch(TaskEntry::isWanted);
+        swarm.work();
+        swarm.step();
+        assertThat(swarm.state.tasks())
+                .filteredOn(task -> !task.isWanted())
+                .extracting(TaskEntry::node)
+                .containsExactly("b");
+        swarm.lost.clear();
+        swarm.settle();
+        assertThat(nodes("web")).hasSize(3).doesNotContain("b");
+    }
+
+    /** Its task ran all the time. */
+    @Test
+    void aNodeThatIsBackBeforeTheSuccessorRunsKeepsItsTask() {
+        swarm.create("web", tasks(3));
+        swarm.settle();
+        swarm.lost.add("b");
+        swarm.step();
+        swarm.lost.clear();
+        swarm.settle();
+        assertThat(nodes("web")).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void aDrainedNodesTasksEndOnceOthersRun() {
+        swarm.create("web", tasks(3));
+        swarm.settle();
+        swarm.set("a", Availability.DRAIN, "east");
+        swarm.step();
+        assertThat(swarm.running("web")).hasSize(3).allMatch(TaskEntry::isWanted);
+        swarm.settle();
+        assertThat(nodes("web")).hasSize(3).doesNotContain("a");
+    }
+
+    @Test
+    void aServiceShrinksWhereItHasMost() {
+        swarm.create("web", tasks(4));
+        swarm.settle();
+        assertThat(nodes("web")).containsExactly("a", "a", "b", "c");
+        swarm.update("web", tasks(3));
+        swarm.settle();
+        assertThat(nodes("web")).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void twoTasksAtATimeAreExchangedWithAPauseBetween() {
+        swarm.create("web", tasks(3));
+        swarm.settle();
+        swarm.update("web", renewed("v2", new Renewal(2, Duration.ofSeconds(10), true, false)));
+        for (int exchanged : new int[] {2, 3}) {
+            assertThat(swarm.step().command().begun()).hasSize(exchanged == 2 ? 2 : 1);
+            assertThat(swarm.running("web"))
+                    .as("those that make way still run")
+                    .hasSize(3)
+                    .allMatch(TaskEntry::isWanted);
+            swarm.work();
+            TaskPlanner.Step step = swarm.step();
+            assertThat(step.command().begun()).as("before the pause is over").isEmpty();
+            swarm.work();
+            assertThat(swarm.running("web"))
+                    .hasSize(3)
+                    .filteredOn(task -> task.run().equals("v2"))
+                    .hasSize(exchanged);
+            assertThat(step.again()).isEqualTo(exchanged == 2 ? Duration.ofSeconds(10) : TaskPlanner.Step.NEVER);
+            swarm.nowMillis += 10_000;
+        }
+    }
+
+    @Test
+    void aTaskEndsBeforeTheNextOneStartsUnlessAskedOtherwise() {
+        swarm.create("web", tasks(3));
+        swarm.settle();
+        swarm.update("web", renewed("v2", Renewal.DEFAULT));
+        for (int i = 1; i <= 3; i++) {
+            assertThat(swarm.step().command().ended()).hasSize(1);
+            assertThat(swarm.step().isNothing()).as("it has not ended yet").isTrue();
+            swarm.work();
+            assertThat(swarm.step().command().begun()).hasSize(1);
+            swarm.work();
+            assertThat(swarm.running("web"))
+                    .hasSize(3)
+                    .filteredOn(task -> task.run().equals("v2"))
+                    .hasSize(i);
+        }
+        assertThat(swarm.step().isNothing()).isTrue();
+    }
+
+    @Test
+    void tasksStayWhereNoNodeTakesOthers() {
+        swarm.create("web", tasks(3));
+        swarm.settle();
+        var large = new Resources(0, 1L << 40);
+        swarm.update(
+                "web", new ServiceTasks("v2", TaskSwarm.PROGRAM, 3, List.of(), List.of(), large, 0, Renewal.DEFAULT));
+        assertThat(swarm.step().waiting().get("web")).contains("3 are without that much memory");
+        swarm.settle();
+        assertThat(swarm.running("web")).hasSize(3).allMatch(task -> task.run().equals("v1"));
+
+        List<Constraint> typo = List.of(Constraint.parse("node.labels.zone==est"));
+        swarm.update(
+                "web",
+                new ServiceTasks("v2", TaskSwarm.PROGRAM, 3, typo, List.of(), Resources.NONE, 0, Renewal.DEFAULT));
+        swarm.settle();
+        assertThat(swarm.running("web")).hasSize(3);
+    }
+
+    /** Its disk is full, perhaps. What runs there runs. */
+    @Test
+    void aNodeThatDoesNotListenGetsNothingNewAndHoldsNobodyUp() {
+        swarm.create("web", tasks(3));
+        swarm.settle();
+        swarm.deaf.add("b");
+        swarm.update("web", renewed("v2", Renewal.DEFAULT));
+        swarm.settle();
+        assertThat(swarm.running("web").stream().filter(TaskEntry::isWanted).map(TaskEntry::run))
+                .containsExactly("v2", "v2", "v2");
+    }
+
+    @Test
+    void whatIsDoneIsNotDoneAgain() {
+        swarm.create("job", tasks(1));
+        swarm.step();
+        TaskEntry job = swarm.state.tasks().iterator().next();
+        var done = new TaskReport(job.id(), TaskPhase.COMPLETE, "");
+        assertThat(swarm.ask(new Command.ReportTasks(job.node(), List.of(done))))
+                .isEqualTo(Outcome.DONE);
+        swarm.lost.add(job.node());
+        assertThat(swarm.step().isNothing()).isTrue();
+    }
+
+    @Test
+    void aServiceThatGoesBackKeepsItsNumberOfTasks() {
+        swarm.create("web", tasks(1));
+        swarm.update("web", renewed("v2", Renewal.DEFAULT));
+        var before =
+                ServiceTasks.before(swarm.state.service("web").orElseThrow().settings(), 0);
+        assertThat(before).containsEntry("run", "v1").containsEntry("tasks.replicas", "3");
+    }
+
+    @Test
+    void anExchangeStandsStillWhereNewTasksFail() {
+        swarm.create("web", tasks(3));
+        swarm.settle();
+        swarm.update("web", renewed("bad", Renewal.DEFAULT));
+        for (int i = 0; i < 10; i++) {
+            swarm.step();
+            swarm.work(task -> !task.run().equals("bad"));
+        }
+        assertThat(swarm.running("web")).hasSize(2);
+    }
+
+    @Test
+    void aServiceGoesBackWhereNewTasksFail() {
+        swarm.create("web", tasks(3));
+        swarm.settle();
+        swarm.update("web", renewed("bad", new Renewal(1, Duration.ZERO, true, true)));
+        for (int i = 0; i < 10; i++) {
+            swarm.step();
+            swarm.work(task -> !task.run().equals("bad"));
+            assertThat(swarm.running("web")).hasSize(3);
+        }
+        assertThat(swarm.state.tasks()).hasSize(3).allMatch(task -> task.run().equals("v1"));
+    }
+
+    // ------------------------------------------------------------------ what else
+
+    @Test
+    void aPlanThatDoesNotKnowTheLastOneIsRefused() {
+        swarm.create("web", tasks(3));
+        TaskPlanner.Step step = TaskPlanner.plan(swarm.state, Observed.NOTHING, () -> "x", 0);
+        assertThat(swarm.ask(step.command())).isEqualTo(Outcome.DONE);
+        assertThat(swarm.ask(step.command()))
+                .isInstanceOfSatisfying(
+                        Outcome.Refused.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(Outcome.Reason.STALE));
+    }
+
+    @Test
+    void aPlanForTenThousandTasksTouchesThoseOfTheLostNodeAlone() {
+        IntStream.range(0, 997).forEach(i -> swarm.add("n%03d".formatted(i), "z" + i % 5));
+        IntStream.range(0, 100).forEach(i -> swarm.create("s" + i, tasks(100)));
+        swarm.settle();
+        assertThat(swarm.state.tasks()).hasSize(10_000);
+        swarm.lost.add("n007");
+        TaskPlanner.Step step = swarm.step();
+        assertThat(step.command().begun())
+                .hasSize(10)
+                .noneMatch(task -> task.node().equals("n007"));
+        assertThat(step.command().ended()).isEmpty();
+    }
+
+    @Test
+    void readsConstraintsAsPeopleWriteThem() {
+        var worker = swarm.state.node("b").orElseThrow();
+        assertThat(Constraint.parse("node.role==worker").allows(worker)).isTrue();
+        assertThat(Constraint.parse(" Node.Role != Worker ").allows(worker)).isFalse();
+        assertThat(Constraint.parse("node.labels.zone == EAST").allows(worker)).isTrue();
+        assertThat(Constraint.parse("node.labels.disk!=ssd").allows(worker)).isTrue();
+        assertThatThrownBy(() -> Constraint.parse("node.color==red")).hasMessageContaining("node.labels.NAME");
+        assertThatThrownBy(() -> Constraint.parse("worker")).hasMessageContaining("node.role==worker");
+    }
+}

@@ -1,0 +1,145 @@
+package io.dunlin.cluster.scheduler;
+
+import io.dunlin.cluster.state.Availability;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Request;
+import io.dunlin.cluster.state.Resources;
+import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskMeans;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.cluster.state.TaskReport;
+import io.dunlin.ipam.IpamConfig;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** A state of managers, and nodes that do what it says at once. */
+final class TaskSwarm {
+    static final String PROGRAM = "program";
+    private static final String MANAGER = "m1";
+
+    final ClusterState state = ClusterState.empty();
+    final Set<String> lost = new HashSet<>();
+    final Set<String> deaf = new HashSet<>();
+    long nowMillis = 1_800_000_000_000L;
+    private long requests;
+    private int ids;
+
+    TaskSwarm() {
+        NodeEntry manager = NodeEntry.of(MANAGER, MANAGER, Role.MANAGER, ClusterState.NEWEST_LEVEL, 0);
+        done(new Command.Found("s1", manager, "root", IpamConfig.defaults(), 4789));
+        done(new Command.RaiseLevel(ClusterState.NEWEST_LEVEL));
+        done(new Command.CreateNetwork(NetworkEntry.of("backend", "backend")));
+    }
+
+    Outcome ask(Command command) {
+        requests++;
+        return state.apply(new Request(MANAGER, requests, requests, nowMillis, command));
+    }
+
+    private void done(Command command) {
+        if (ask(command) instanceof Outcome.Refused refused) {
+            throw new IllegalStateException(refused.text());
+        }
+    }
+
+    /** Adds a worker with room for tasks of one processor and 1 MiB. */
+    void add(String id, String zone) {
+        done(new Command.AddNode(NodeEntry.of(id, id, Role.WORKER, ClusterState.NEWEST_LEVEL, 0), ""));
+        set(id, Availability.ACTIVE, zone);
+        done(new Command.OfferTasks(id, new TaskMeans(List.of(PROGRAM), new Resources(1000, 1 << 20))));
+    }
+
+    void set(String id, Availability availability, String zone) {
+        done(new Command.SetNode(id, availability, new TreeMap<>(Map.of("zone", zone))));
+    }
+
+    void remove(String id) {
+        done(new Command.RemoveNode(id, false));
+    }
+
+    /** Makes a service that has its name for an id. */
+    void create(String service, ServiceTasks tasks) {
+        ServiceEntry entry = ServiceEntry.of(service, "backend", service);
+        done(new Command.CreateService(new ServiceEntry(
+                entry.id(),
+                entry.network(),
+                entry.name(),
+                false,
+                List.of(),
+                List.of(),
+                tasks.in(entry.settings(), nowMillis))));
+    }
+
+    void update(String service, ServiceTasks tasks) {
+        ServiceEntry entry = state.service(service).orElseThrow();
+        done(new Command.UpdateService(service, List.of(), tasks.in(entry.settings(), nowMillis)));
+    }
+
+    TaskPlanner.Step step() {
+        Map<String, Duration> running = state.tasks().stream()
+                .filter(TaskEntry::isRunning)
+                .collect(Collectors.toMap(TaskEntry::id, task -> Duration.ofMillis(nowMillis - task.sinceMillis())));
+        TaskPlanner.Step step =
+                TaskPlanner.plan(state, new Observed(lost, deaf, running), () -> "t%06d".formatted(ids++), nowMillis);
+        done(step.command());
+        for (Map.Entry<String, String> failing : step.failing().entrySet()) {
+            String service = failing.getKey();
+            ServiceEntry entry = state.service(service).orElseThrow();
+            done(new Command.UpdateService(
+                    service, List.of(), ServiceTasks.takenBack(entry.settings(), failing.getValue(), nowMillis)));
+        }
+        return step;
+    }
+
+    /** Has the nodes that are there start what they are to run, and end what not. */
+    void work(Predicate<TaskEntry> isGood) {
+        for (TaskEntry task : List.copyOf(state.tasks())) {
+            if (!lost.contains(task.node()) && !deaf.contains(task.node())) {
+                TaskPhase phase =
+                        !task.isWanted() ? TaskPhase.ENDED : isGood.test(task) ? TaskPhase.RUNNING : TaskPhase.FAILED;
+                if (phase != task.phase()) {
+                    done(new Command.ReportTasks(task.node(), List.of(new TaskReport(task.id(), phase, ""))));
+                }
+            }
+        }
+    }
+
+    void work() {
+        work(_ -> true);
+    }
+
+    /** Goes on until nothing is left to do. */
+    void settle() {
+        for (int i = 0; i < 100; i++) {
+            boolean isSettled = state.tasks().stream()
+                    .allMatch(task -> task.isWanted() && task.isRunning()
+                            || lost.contains(task.node())
+                            || deaf.contains(task.node()));
+            if (step().isNothing() && isSettled) {
+                return;
+            }
+            work();
+            nowMillis++;
+        }
+        throw new IllegalStateException("it goes on for ever: " + state.tasks());
+    }
+
+    /** The tasks of a service that run where they can be reached. */
+    List<TaskEntry> running(String service) {
+        return state.tasks().stream()
+                .filter(task -> task.service().equals(service) && task.isRunning() && !lost.contains(task.node()))
+                .toList();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.cluster.scheduler;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.cluster.tasks;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,24 @@
+package io.dunlin.daemon;
+
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Where a host keeps what has to outlast its node, as the Filesystem Hierarchy Standard and the XDG Base Directory Specification have it. */
+public final class StateDirectory {
+    private StateDirectory() {}
+
+    /**
+     * Returns the directory of the node {@code name}: {@code /var/lib/dunlin/NAME} for root, and for others {@code ${XDG_STATE_HOME:-~/.local/state}/dunlin/NAME}.
+     *
+     * @param user who runs the node
+     */
+    public static Path of(String name, String user, Map<String, String> environment, Path home) {
+        String given = environment.getOrDefault("XDG_STATE_HOME", "");
+        Path state = !given.isBlank()
+                ? Path.of(given)
+                : user.equals("root")
+                        ? Path.of("/var/lib")
+                        : home.resolve(".local").resolve("state");
+        return state.resolve("dunlin").resolve(name);
+    }
+}

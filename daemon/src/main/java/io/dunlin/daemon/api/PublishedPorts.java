@@ -1,0 +1,83 @@
+package io.dunlin.daemon.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.dunlin.node.PortOptions;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** How a service is reached from outside the overlay, in Docker's words: scripts find {@code .Endpoint.Ports} where they look for it. */
+public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
+    static final String NAME = "Endpoint";
+
+    public PublishedPorts {
+        ports = List.copyOf(ports);
+    }
+
+    /**
+     * One port.
+     *
+     * @param protocol tcp or udp
+     * @param mode ingress or host
+     * @param address of the host that has it; null: all addresses of all hosts
+     * @param proxy version of the PROXY protocol header that backends get, v1 or v2; null: none. This and what follows are not Docker's
+     * @param snat whether backends see the node's address instead of the client's
+     * @param balancers ranges of load balancers that name their clients by a PROXY protocol header
+     */
+    public record Port(
+            @JsonProperty("Protocol") String protocol,
+            @JsonProperty("TargetPort") int target,
+            @JsonProperty("PublishedPort") int published,
+            @JsonProperty("PublishMode") String mode,
+
+            @JsonProperty("HostIP") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String address,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String proxy,
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean snat,
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> balancers) {
+        public Port {
+            balancers = balancers == null ? List.of() : List.copyOf(balancers); // nodes leave an empty list out
+        }
+
+        static Port of(PublishedPort port) {
+            IpAddress address = port.address();
+            PortOptions options = port.options();
+            return new Port(
+                    port.protocolName(),
+                    port.target(),
+                    port.published(),
+                    port.isOnHost() ? "host" : "ingress",
+                    address == null ? null : address.toString(),
+                    options.proxy() == PortOptions.Proxy.NONE
+                            ? null
+                            : options.proxy().name().toLowerCase(Locale.ROOT),
+                    options.snat(),
+                    options.balancers().stream().map(Cidr::toString).toList());
+        }
+
+        String text() {
+            String at = address == null ? "*" : address.contains(":") ? "[" + address + "]" : address;
+            return at + ":" + published + "->" + target + "/" + protocol.toLowerCase(Locale.ROOT)
+                    + (proxy == null ? "" : " proxy=" + proxy)
+                    + (snat ? " snat=true" : "")
+                    + balancers.stream().map(range -> " balancer=" + range).collect(Collectors.joining());
+        }
+    }
+
+    static PublishedPorts of(List<PublishedPort> ports) {
+        return new PublishedPorts(ports.stream().map(Port::of).toList());
+    }
+
+    String text() {
+        return ports.stream().map(Port::text).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,90 @@
+package io.dunlin.daemon.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.dunlin.daemon.desired.Difference;
+import io.dunlin.daemon.desired.FileReload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a reload of the node's file did, or would do, as it travels.
+ *
+ * @param needsRestart keys of the file whose new values a restart brings
+ * @param waiting what is not up yet
+ */
+public record ReloadReply(
+        List<Item> removed, List<Item> added, List<Item> changed, List<String> needsRestart, List<Item> waiting) {
+    /** More are counted and not named, for people. */
+    private static final int MOST_NAMED = 20;
+
+    public ReloadReply {
+        removed = List.copyOf(removed);
+        added = List.copyOf(added);
+        changed = List.copyOf(changed);
+        needsRestart = List.copyOf(needsRestart);
+        waiting = List.copyOf(waiting);
+    }
+
+    /**
+     * A network, or something in one.
+     *
+     * @param kind network, endpoint, remote or service
+     * @param why it is not up; null unless it waits
+     */
+    public record Item(
+            String kind,
+            String network,
+            String name,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String why) {
+        static Item of(Difference.Item item, @Nullable String why) {
+            return new Item(item.kind().name().toLowerCase(Locale.ROOT), item.network(), item.name(), why);
+        }
+
+        String text() {
+            return kind + " " + (kind.equals("network") ? name : network + "/" + name)
+                    + (why == null ? "" : ": " + why);
+        }
+    }
+
+    public static ReloadReply of(FileReload.Outcome outcome) {
+        return new ReloadReply(
+                items(outcome.difference().removed()),
+                items(outcome.difference().added()),
+                items(outcome.difference().changed()),
+                outcome.needsRestart(),
+                outcome.waiting().stream()
+                        .map(each -> Item.of(each.item(), each.why()))
+                        .toList());
+    }
+
+    private static List<Item> items(List<Difference.Item> items) {
+        return items.stream().map(item -> Item.of(item, null)).toList();
+    }
+
+    /** For people. */
+    public List<String> lines() {
+        var lines = new ArrayList<String>();
+        add(lines, "removed: ", removed);
+        add(lines, "added: ", added);
+        add(lines, "changed: ", changed);
+        add(lines, "waits: ", waiting);
+        if (lines.isEmpty()) {
+            lines.add("no network, endpoint, remote or service differs");
+        }
+        if (!needsRestart.isEmpty()) {
+            lines.add("needs a restart: " + String.join(", ", needsRestart));
+        }
+        return lines;
+    }
+
+    private static void add(List<String> lines, String what, List<Item> items) {
+        items.stream().limit(MOST_NAMED).forEach(item -> lines.add(what + item.text()));
+        if (items.size() > MOST_NAMED) {
+            lines.add(what + (items.size() - MOST_NAMED) + " more");
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.dunlin.daemon.api;
+
+import io.dunlin.swarm.SwarmSecret;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/** Secrets of a swarm as they travel: never with their content. */
+public record SecretsReply(List<Secret> secrets) {
+    public SecretsReply {
+        secrets = List.copyOf(secrets);
+    }
+
+    /** A secret, with the time of its making by RFC 3339. */
+    public record Secret(String id, String name, String created) {}
+
+    public static SecretsReply of(List<SwarmSecret> secrets) {
+        return new SecretsReply(secrets.stream()
+                .map(each -> new Secret(
+                        each.id(),
+                        each.name(),
+                        each.created().truncatedTo(ChronoUnit.SECONDS).toString()))
+                .toList());
+    }
+
+    /** Returns a table for people. */
+    public List<String> lines() {
+        var columns = new Columns("ID", "NAME", "CREATED");
+        secrets.forEach(secret -> columns.row(secret.id(), secret.name(), secret.created()));
+        return columns.lines();
+    }
+}

@@ -1,0 +1,165 @@
+package io.dunlin.daemon.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
+import io.dunlin.node.Problem;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a node is, as it travels: who is there, what is where, and what is not up yet.
+ *
+ * @param node its name
+ * @param dataPath the address and port that its data path listens on
+ * @param peers other nodes that are known by gossip
+ * @param networks that it takes part in
+ * @param services that it knows in them
+ * @param keys of encrypted networks; null without a cluster that gossips encrypted
+ * @param waiting what is wanted and not up, and why
+ * @param problems the node's health report, which includes what is waiting
+ */
+public record StatusReply(
+        String node,
+        String dataPath,
+        List<Peer> peers,
+        List<Network> networks,
+        List<ServicesReply.Service> services,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable KeysReply keys,
+        List<Waiting> waiting,
+        List<Problem> problems) {
+    public StatusReply {
+        peers = List.copyOf(peers);
+        networks = List.copyOf(networks);
+        services = List.copyOf(services);
+        waiting = List.copyOf(waiting);
+        // A node of release 0.2.0 or older sends no such list.
+        problems = problems == null ? waiting.stream().map(Waiting::problem).toList() : List.copyOf(problems);
+    }
+
+    /**
+     * Another node.
+     *
+     * @param state alive, suspect or failed
+     * @param packets whether those of workloads get there and back: open, blocked, or unknown
+     * @param lastContact when its data path answered last (RFC 3339); null: never
+     * @param endpoints it has in the networks here
+     */
+    public record Peer(
+            String name,
+            String state,
+            String dataPath,
+            String packets,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String lastContact,
+
+            int endpoints) {
+        static Peer of(PeerStatus peer) {
+            return new Peer(
+                    peer.name(),
+                    peer.state().name().toLowerCase(Locale.ROOT),
+                    peer.path().vtep().toString(),
+                    peer.path().state().name().toLowerCase(Locale.ROOT),
+                    time(peer.path().lastContact()),
+                    peer.endpoints());
+        }
+
+        private static @Nullable String time(@Nullable Instant instant) {
+            return instant == null
+                    ? null
+                    : instant.truncatedTo(ChronoUnit.SECONDS).toString();
+        }
+    }
+
+    /** A network, and the endpoints that are known in it: those here first. */
+    public record Network(
+            String name,
+            int vni,
+            List<String> subnets,
+            int mtu,
+            boolean encrypted,
+            boolean internal,
+            List<Place> endpoints) {
+        public Network {
+            subnets = List.copyOf(subnets);
+            endpoints = List.copyOf(endpoints);
+        }
+
+        static Network of(String node, OverlayNetwork network) {
+            var spec = network.spec();
+            Stream<Place> here = network.endpoints().stream().map(each -> Place.of(node, each));
+            Stream<Place> gossiped = network.peers().all().stream()
+                    .map(each -> new Place(each.name(), each.node(), texts(each.addresses()), ""));
+            Stream<Place> byHand = network.remotes().stream()
+                    .map(each -> new Place(
+                            each.spec().name(),
+                            "",
+                            texts(each.spec().addresses()),
+                            "behind " + each.spec().vtep()));
+            return new Network(
+                    spec.name(),
+                    network.vni().value(),
+                    spec.subnets().stream().map(Object::toString).toList(),
+                    network.mtu(),
+                    spec.isEncrypted(),
+                    spec.isInternal(),
+                    Stream.of(here, gossiped, byHand).flatMap(each -> each).toList());
+        }
+    }
+
+    /**
+     * An endpoint.
+     *
+     * @param node that has it; empty for one that was made known by hand
+     * @param where its device is, on the node that was asked; the VTEP of one that was made known by hand; else empty
+     */
+    public record Place(String name, String node, List<String> addresses, String where) {
+        public Place {
+            addresses = List.copyOf(addresses);
+        }
+
+        static Place of(String node, Endpoint endpoint) {
+            var spec = endpoint.spec();
+            String where = switch (spec.place()) {
+                case EndpointSpec.Place.NamespacePath(var path) -> spec.device() + " in " + path;
+                case EndpointSpec.Place.NamespacePid(long pid) -> spec.device() + " of process " + pid;
+                case EndpointSpec.Place.OwnNamespace() -> spec.device();
+                case EndpointSpec.Place.InMemory() -> "in memory";
+            };
+            return new Place(spec.name(), node, texts(spec.addresses()), where);
+        }
+    }
+
+    /** Something that is wanted and not up. */
+    public record Waiting(String what, String why) {
+        public Problem problem() {
+            return new Problem(Problem.WAITING, what, why);
+        }
+    }
+
+    private static List<String> texts(List<IpAddress> addresses) {
+        return addresses.stream().map(IpAddress::toString).toList();
+    }
+
+    public static StatusReply of(OverlayNode node, List<ServicesReply.Service> services, List<Waiting> waiting) {
+        List<OverlayNetwork> networks = node.networks();
+        return new StatusReply(
+                node.name(),
+                node.dataPath() + " port " + node.config().port(),
+                node.peers().all().stream().map(Peer::of).toList(),
+                networks.stream().map(each -> Network.of(node.name(), each)).toList(),
+                services,
+                node.keys().map(KeysReply::of).orElse(null),
+                waiting,
+                node.health().problems());
+    }
+}

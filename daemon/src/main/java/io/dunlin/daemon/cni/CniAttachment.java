@@ -1,0 +1,105 @@
+package io.dunlin.daemon.cni;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.daemon.api.EndpointJson;
+import io.dunlin.node.EndpointSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A container's interface in a network.
+ *
+ * @param configuration the name of the runtime's network configuration
+ * @param network the overlay network
+ * @param endpoint as {@link EndpointJson} reads it
+ * @param inode of its namespace. A path such as {@code /proc/PID/ns/net} is another process's after the host's next start, perhaps the host's own
+ */
+record CniAttachment(String configuration, String container, String network, ObjectNode endpoint, long inode) {
+    /** The inode of what is not there. */
+    private static final long NONE = 0;
+
+    static CniAttachment of(CniCall call) throws CniException {
+        ObjectNode endpoint = JsonNodeFactory.instance
+                .objectNode()
+                .put("name", call.endpoint())
+                .put("namespace", call.namespace())
+                .put("device", call.device())
+                .put("gateway", call.hasGateway());
+        if (call.service() != null) {
+            endpoint.put("service", call.service());
+        }
+        return new CniAttachment(
+                        call.configuration(), call.container(), call.network(), endpoint, inode(call.namespace()))
+                .addresses(call.addresses());
+    }
+
+    private static long inode(String path) {
+        try {
+            return (Long) Files.getAttribute(Path.of(path), "unix:ino");
+        } catch (IOException | InvalidPathException e) {
+            return NONE;
+        }
+    }
+
+    /** Whether the container's namespace is there, and no other one in its place. */
+    boolean hasNamespace() {
+        long now = inode(namespace());
+        return now != NONE && now == inode;
+    }
+
+    /** The same with the addresses that it has got, which it is to have again. */
+    CniAttachment addresses(List<String> granted) {
+        ObjectNode complete = endpoint.deepCopy();
+        granted.forEach(complete.putArray("addresses")::add);
+        return new CniAttachment(configuration, container, network, complete, inode);
+    }
+
+    String name() {
+        return endpoint.path("name").asText();
+    }
+
+    String device() {
+        return endpoint.path("device").asText();
+    }
+
+    String namespace() {
+        return endpoint.path("namespace").asText();
+    }
+
+    boolean hasGateway() {
+        return endpoint.path("gateway").asBoolean();
+    }
+
+    EndpointSpec spec() {
+        return EndpointJson.of(endpoint);
+    }
+
+    /** Whether a runtime means this one: it tells interfaces of a network apart by container and name. */
+    boolean isOf(String network, String id, String interfaceName) {
+        return configuration.equals(network) && container.equals(id) && device().equals(interfaceName);
+    }
+
+    ObjectNode toJson() {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("configuration", configuration)
+                .put("container", container)
+                .put("network", network)
+                .put("inode", inode);
+        return json.set("endpoint", endpoint);
+    }
+
+    static CniAttachment of(JsonNode json) {
+        return new CniAttachment(
+                json.path("configuration").asText(),
+                json.path("container").asText(),
+                json.path("network").asText(),
+                json.withObject("/endpoint"),
+                json.path("inode").asLong());
+    }
+}

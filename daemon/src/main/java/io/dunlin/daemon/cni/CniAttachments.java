@@ -1,0 +1,211 @@
+package io.dunlin.daemon.cni;
+
+import io.dunlin.daemon.desired.Difference;
+import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.Wanted;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.daemon.handlers.Participation;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** Gives containers their interfaces, and takes them back. */
+final class CniAttachments {
+    private final KeptNetworks networks;
+    private final Participation participation;
+    private final CniState state;
+
+    /** Networks that containers have made, and nobody else. */
+    private final Set<String> made = new HashSet<>(); // under this
+
+    CniAttachments(KeptNetworks networks, Participation participation, CniState state) {
+        this.networks = networks;
+        this.participation = participation;
+        this.state = state;
+    }
+
+    /** Gives interfaces back to the containers that outlived an earlier node. */
+    synchronized void restore(Consumer<String> lines) {
+        for (CniAttachment each : state.all()) {
+            if (!each.hasNamespace()) {
+                forget(each, lines); // the container is gone, perhaps with the host's last start
+                continue;
+            }
+            if (isWanted(networks.wanted(), each)) {
+                continue; // the node has moved within its process, and taken all along
+            }
+            try {
+                join(each.network());
+                var _ = networks.change(wanted -> with(wanted, each)); // kept up from now on, also where it has to wait
+            } catch (BadInput e) {
+                lines.accept("container " + each.container() + " has lost its interface " + each.device() + ": "
+                        + e.getMessage());
+                leave(each.network());
+            }
+        }
+    }
+
+    private void forget(CniAttachment attachment, Consumer<String> lines) {
+        try {
+            state.remove(attachment);
+        } catch (IOException e) { // a full disk is no reason to leave all other containers without a network
+            lines.accept("containers' interfaces: " + OneLine.of(e));
+        }
+    }
+
+    /** Takes part in a network. One that nobody has made is made so, the same on all hosts by its name. Only then is it known whether the network is internal. */
+    private void join(String network) {
+        if (networks.wanted().network(network).isEmpty()) {
+            var _ = networks.change(wanted -> joined(wanted, network));
+            made.add(network);
+        }
+    }
+
+    /** Leaves a network that has no endpoint after all. */
+    private void leave(String network) {
+        takeDown(wanted -> left(wanted, network));
+    }
+
+    private void takeDown(UnaryOperator<Wanted> step) {
+        var _ = networks.change(step);
+        made.removeIf(network -> networks.wanted().network(network).isEmpty());
+    }
+
+    private Wanted joined(Wanted wanted, String network) {
+        Wanted inSwarm = participation.joined(wanted, network);
+        return inSwarm.network(network).isPresent() ? inSwarm : inSwarm.create(NetworkSpec.named(network));
+    }
+
+    private Wanted with(Wanted wanted, CniAttachment attachment) {
+        boolean isInternal = networks.network(attachment.network())
+                .filter(there -> there.spec().isInternal())
+                .isPresent();
+        return joined(wanted, attachment.network())
+                .attach(attachment.network(), attachment.spec(), attachment.hasGateway() && !isInternal);
+    }
+
+    private static boolean isWanted(Wanted wanted, CniAttachment attachment) {
+        return wanted.network(attachment.network()).stream()
+                .flatMap(there -> there.endpoints().stream())
+                .anyMatch(endpoint -> endpoint.name().equalsIgnoreCase(attachment.name()));
+    }
+
+    private Wanted without(Wanted wanted, CniAttachment attachment) {
+        if (!isWanted(wanted, attachment)) {
+            return wanted; // somebody has detached it by a command
+        }
+        return left(wanted.detach(attachment.network(), attachment.name()), attachment.network());
+    }
+
+    /** What a command has made stays: a network, or services in one that containers have made. */
+    private Wanted left(Wanted wanted, String network) {
+        Wanted left = participation.left(wanted, network);
+        boolean isForContainersAlone = made.contains(network)
+                && left.network(network).stream()
+                        .allMatch(there -> there.services().isEmpty());
+        return isForContainersAlone ? left.release(network) : left;
+    }
+
+    /**
+     * An interface that is there.
+     *
+     * @param spec with the addresses that it has got
+     */
+    record Attached(CniAttachment attachment, EndpointSpec spec, OverlayNetwork network) {}
+
+    /** Gives a container an interface. If that fails nothing is left of it. */
+    synchronized Attached add(CniAttachment attachment) throws IOException, CniException {
+        Optional<CniAttachment> before = find(attachment.configuration(), attachment.container(), attachment.device());
+        if (before.isPresent()) {
+            remove(before.get()); // an earlier call whose answer was lost
+        }
+        join(attachment.network());
+        try {
+            networks.ask(wanted -> with(wanted, attachment), wanted -> without(wanted, attachment));
+        } catch (IOException | RuntimeException e) {
+            leave(attachment.network());
+            throw e;
+        }
+        Optional<Attached> there = attached(attachment);
+        if (there.isEmpty()) {
+            String why = networks.waitsFor(
+                            new Difference.Item(Difference.Kind.ENDPOINT, attachment.network(), attachment.name()))
+                    .orElse("it was taken away at once");
+            takeDown(wanted -> without(wanted, attachment));
+            throw new CniException(CniException.TRY_AGAIN_LATER, "endpoint " + attachment.name() + ": " + why);
+        }
+        try {
+            state.add(attachment.addresses(there.get().spec().addresses().stream()
+                    .map(IpAddress::toString)
+                    .toList()));
+        } catch (IOException e) {
+            takeDown(wanted -> without(wanted, attachment));
+            throw e;
+        }
+        return there.get();
+    }
+
+    private Optional<Attached> attached(CniAttachment attachment) {
+        return networks.network(attachment.network())
+                .flatMap(network -> network.endpoints().stream()
+                        .map(Endpoint::spec)
+                        .filter(spec -> spec.name().equals(attachment.name()))
+                        .findFirst()
+                        .map(spec -> new Attached(attachment, spec, network)));
+    }
+
+    private Optional<CniAttachment> find(String configuration, String container, String device) {
+        return state.all().stream()
+                .filter(each -> each.isOf(configuration, container, device))
+                .findFirst();
+    }
+
+    /** Returns a container's interface if it is as it was given. */
+    synchronized Attached check(String configuration, String container, String device) throws CniException {
+        return find(configuration, container, device)
+                .flatMap(this::attached)
+                .orElseThrow(() -> new CniException(
+                        CniException.NOT_AS_ATTACHED,
+                        "container " + container + " has no interface " + device + " in network " + configuration));
+    }
+
+    /** Takes a container's interface away. Does nothing if it is gone. */
+    synchronized void remove(String configuration, String container, String device) throws IOException {
+        Optional<CniAttachment> there = find(configuration, container, device);
+        if (there.isPresent()) {
+            remove(there.get());
+        }
+    }
+
+    private void remove(CniAttachment attachment) throws IOException {
+        takeDown(wanted -> without(wanted, attachment));
+        state.remove(attachment);
+    }
+
+    /**
+     * An interface that a runtime still knows.
+     *
+     * @param container its number
+     */
+    record Valid(String container, String device) {}
+
+    /** Takes away what a runtime does not know. */
+    synchronized void collect(String configuration, List<Valid> valid) throws IOException {
+        for (CniAttachment each : state.all()) {
+            if (each.configuration().equals(configuration)
+                    && !valid.contains(new Valid(each.container(), each.device()))) {
+                remove(each);
+            }
+        }
+    }
+}

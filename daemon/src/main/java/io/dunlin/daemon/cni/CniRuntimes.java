@@ -1,0 +1,35 @@
+package io.dunlin.daemon.cni;
+
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.daemon.handlers.Participation;
+import io.dunlin.daemon.swarm.Belonging;
+import io.dunlin.daemon.swarm.Companion;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The host's container runtimes that ask by the CNI plugin.
+ *
+ * @param directory for what is to be found again when the node starts anew
+ */
+public record CniRuntimes(Path directory) implements Companion {
+    private static final String STATE = "cni.json";
+
+    @Override
+    public Belonging.Care attend(
+            Participation participation, KeptNetworks networks, NodePlan plan, Consumer<String> lines) {
+        Path file = directory.resolve(STATE);
+        try {
+            var attachments = new CniAttachments(networks, participation, new CniState(file));
+            attachments.restore(lines);
+            return () -> List.of(new CniRequest(attachments));
+        } catch (IOException e) {
+            throw new BadInput("containers' interfaces: " + file + ": " + OneLine.reason(e), e);
+        }
+    }
+}

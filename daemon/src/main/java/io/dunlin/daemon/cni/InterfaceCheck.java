@@ -1,0 +1,70 @@
+package io.dunlin.daemon.cni;
+
+import io.dunlin.daemon.cni.CniAttachments.Attached;
+import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.nio.channels.DatagramChannel;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Checks a container's interface in the kernel. A socket can bind only to an address that an interface has, and connecting a UDP socket
+ * looks up the route without sending a packet. An interface that is down has no routes.
+ */
+final class InterfaceCheck {
+    private static final int DISCARD_PORT = 9;
+
+    private InterfaceCheck() {}
+
+    /** @throws CniException if the interface has lost an address or its route, or is down */
+    static void require(Attached attached) throws CniException {
+        CniAttachment attachment = attached.attachment();
+        Optional<String> fault;
+        try {
+            fault = NetworkNamespace.of(Path.of(attachment.namespace())).call(() -> fault(attached));
+        } catch (IOException e) {
+            fault = Optional.of("cannot be checked: " + e.getMessage());
+        }
+        if (fault.isPresent()) {
+            throw new CniException(
+                    CniException.NOT_AS_ATTACHED,
+                    "interface " + attachment.device() + " of container " + attachment.container() + " " + fault.get());
+        }
+    }
+
+    private static Optional<String> fault(Attached attached) throws IOException {
+        for (IpAddress address : attached.spec().addresses()) {
+            Cidr subnet = attached.network().spec().subnetOf(address).orElseThrow();
+            if (!isAssigned(address)) {
+                return Optional.of("does not have its address " + address);
+            }
+            if (!isConnected(subnet)) {
+                return Optional.of("is down, or has no route to " + subnet);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isAssigned(IpAddress address) throws IOException {
+        try (var socket = DatagramChannel.open()) {
+            socket.bind(new InetSocketAddress(address.toInetAddress(), 0));
+            return true;
+        } catch (SocketException e) {
+            return false;
+        }
+    }
+
+    /** Another interface's default route would choose a source address outside the subnet. */
+    private static boolean isConnected(Cidr subnet) throws IOException {
+        try (var socket = DatagramChannel.open()) {
+            socket.connect(new InetSocketAddress(subnet.address(1).toInetAddress(), DISCARD_PORT));
+            return subnet.contains(IpAddress.of(socket.socket().getLocalAddress()));
+        } catch (SocketException e) {
+            return false;
+        }
+    }
+}

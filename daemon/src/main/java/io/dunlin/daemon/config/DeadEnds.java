@@ -1,0 +1,140 @@
+package io.dunlin.daemon.config;
+
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.ipam.AddressPlan;
+import io.dunlin.ipam.Subnet;
+import io.dunlin.lb.Service;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpProtocol;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+
+/**
+ * Finds the parts of a plan with which a node starts, but which can never work: it would wait for them forever. {@code run --check} and commands
+ * refuse them. {@code run} only warns, because the rest of such a file worked in earlier releases, and an upgrade must not stop that node.
+ */
+public final class DeadEnds {
+    /** The subnet's own address, the gateway and the broadcast address. */
+    private static final int RESERVED_IPV4 = 3;
+
+    private final NodePlan plan;
+    private final List<String> found = new ArrayList<>();
+
+    private DeadEnds(NodePlan plan) {
+        this.plan = plan;
+    }
+
+    /** Returns one line for each dead end in a node's file. */
+    public static List<String> ofFile(NodePlan plan) {
+        var check = new DeadEnds(plan);
+        check.gossip();
+        plan.networks().forEach(check::network);
+        plan.networks().forEach(check::capacity);
+        return check.found;
+    }
+
+    /** Returns those in the networks of a running node. A full subnet is none there, since a later command can free an address. */
+    public static List<String> ofNetworks(NodePlan plan) {
+        var check = new DeadEnds(plan);
+        plan.networks().forEach(check::network);
+        return check.found;
+    }
+
+    private void gossip() {
+        GossipConfig gossip = plan.node().gossip();
+        if (gossip == null) {
+            return;
+        }
+        HostPort advertise = gossip.advertise();
+        InetAddress advertised = advertise == null ? null : advertise.address().getAddress();
+        if (advertised != null && (advertised.isAnyLocalAddress() || advertised.isMulticastAddress())) {
+            found.add(
+                    plan.place() + "gossip cannot be reached at " + advertise + ": advertise the address of one host");
+        }
+        InetAddress listens = gossip.listen().address().getAddress();
+        if (listens != null && listens.isMulticastAddress()) {
+            found.add(plan.place() + "gossip cannot be reached at " + gossip.listen()
+                    + ": listen on an address of this host");
+        }
+        gossip.seeds().stream()
+                .filter(seed -> seed.port() == 0)
+                .forEach(seed ->
+                        found.add(plan.place() + "gossip cannot join " + seed + ": expected a port from 1 to 65535"));
+    }
+
+    private void network(NodePlan.Network network) {
+        network.spec().subnets().forEach(subnet -> subnet(network, subnet));
+        network.endpoints().forEach(endpoint -> endpoint(network, endpoint));
+        network.ports().forEach(this::port);
+    }
+
+    /** A subnet that the allocator refuses, such as a link-local one, still works with static addresses unless hosts treat it specially. */
+    private void subnet(NodePlan.Network network, Cidr subnet) {
+        InetAddress base = subnet.base().toInetAddress();
+        boolean needsAllocator = network.endpoints().stream()
+                        .anyMatch(each -> each.spec().addresses().isEmpty())
+                || network.services().stream()
+                        .anyMatch(each -> hasVip(each) && each.spec().vips().isEmpty());
+        if (needsAllocator || base.isMulticastAddress() || base.isLoopbackAddress()) {
+            new AddressPlan(Subnet.parse(subnet.toString()), null, null)
+                    .refusal()
+                    .ifPresent(refusal -> found.add(network.place() + "network \"" + network.name() + "\": "
+                            + refusal.message() + ": choose another subnet"));
+        }
+    }
+
+    private void endpoint(NodePlan.Network network, NodePlan.Endpoint endpoint) {
+        String whose = endpoint.place() + "endpoint \"" + endpoint.name() + "\": ";
+        if (endpoint.spec().device().equals("lo")) {
+            found.add(whose + "every namespace has a device lo already: choose another name");
+        }
+        var routes = new HashSet<Cidr>();
+        for (Cidr route : endpoint.spec().routes()) {
+            boolean hasAddressThere = endpoint.spec().addresses().isEmpty()
+                    || endpoint.spec().addresses().stream().anyMatch(route::contains);
+            if (route.base().isIpv4() && network.spec().subnets().contains(route) && hasAddressThere) {
+                found.add(whose + "route " + route + " is the network's own subnet, which is always routed: remove it");
+            } else if (!routes.add(route)) {
+                found.add(whose + "route " + route + " is given twice: remove one");
+            }
+        }
+    }
+
+    private void port(NodePlan.Port port) {
+        PublishedPort asked = port.spec().port();
+        boolean isOnDataPath =
+                asked.address() == null || asked.address().equals(plan.node().dataPath());
+        if (asked.protocol() == IpProtocol.UDP
+                && asked.published() == plan.node().port()
+                && isOnDataPath) {
+            found.add(port.place() + "published port " + port.name()
+                    + " is this node's data-path port: choose another one");
+        }
+    }
+
+    private void capacity(NodePlan.Network network) {
+        long needed = network.endpoints().stream()
+                        .filter(each -> each.spec().addresses().isEmpty())
+                        .count()
+                + network.services().stream()
+                        .filter(each -> hasVip(each) && each.spec().vips().isEmpty())
+                        .count();
+        for (Cidr subnet : network.spec().subnets()) {
+            if (subnet.base().isIpv4()) {
+                long usable = (1L << (subnet.base().bits() - subnet.prefix())) - RESERVED_IPV4;
+                if (needed > usable) {
+                    found.add(network.place() + "network \"" + network.name() + "\" needs " + needed
+                            + " addresses, and subnet " + subnet + " has " + usable + ": choose a larger one");
+                }
+            }
+        }
+    }
+
+    private static boolean hasVip(NodePlan.Service service) {
+        return service.spec().mode() == Service.Mode.VIP;
+    }
+}

@@ -1,0 +1,19 @@
+package io.dunlin.daemon.config;
+
+import io.dunlin.node.GatewayRules;
+import io.dunlin.vxlan.wire.Cidr;
+
+/** Reads {@code gateway} of a node's file: what workloads may reach beyond the overlay. */
+final class GatewayReader {
+    private GatewayReader() {}
+
+    static GatewayRules read(MappingReader top) {
+        GatewayRules rules = GatewayRules.DEFAULT;
+        if (top.has("gateway")) {
+            var from = top.mapping("gateway", "{allow: [0.0.0.0/0], deny: [192.168.0.0/16]}", "allow", "deny");
+            rules = from.has("allow") ? rules.allow(from.each("allow", "0.0.0.0/0", Cidr::parse)) : rules;
+            rules = from.has("deny") ? rules.deny(from.each("deny", "192.168.0.0/16", Cidr::parse)) : rules;
+        }
+        return rules;
+    }
+}

@@ -1,0 +1,73 @@
+package io.dunlin.daemon.config;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.Profile;
+import io.dunlin.gossip.TableLimits;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import java.util.function.Function;
+
+/** The {@code gossip} of a node's file. */
+final class GossipReader {
+    /** As they are written; a host that resolves to one is found at start. */
+    private static final List<String> UNSPECIFIED = List.of("0.0.0.0", "::");
+
+    private GossipReader() {}
+
+    static GossipConfig read(MappingReader top, String node, IpAddress dataPath, NamedFiles files) {
+        var from = top.mapping(
+                "gossip",
+                "{join: [192.168.39.2]}",
+                "listen",
+                "advertise",
+                "join",
+                "keyFile",
+                "profile",
+                "label",
+                "compression");
+        var listen = from.optional("listen", "192.168.39.1:7946", GossipReader::listenAddress)
+                .orElseGet(() -> new HostPort(dataPath.toString(), GossipConfig.DEFAULT_PORT));
+        var advertise = from.optional("advertise", "203.0.113.1:7946", text -> TypedAddress.parse(text, 0));
+        if (advertise.isEmpty() && UNSPECIFIED.contains(listen.host())) {
+            throw new BadInput(from.place() + "it listens on all addresses (" + listen
+                    + "): give the one others reach it by as \"advertise\" (like advertise: " + dataPath + ")");
+        }
+        var join = from.each("join", "192.168.39.2:7946", text -> TypedAddress.parse(text, GossipConfig.DEFAULT_PORT));
+        var keys = from.optional("keyFile", "/etc/dunlin/cluster.keys", file -> KeyFile.read(files.secret(file)));
+        var profile = from.optional("profile", "lan", GossipReader::profile).orElseGet(Profile::lan);
+        String label = from.optional("label", "production", Function.identity()).orElse("");
+        boolean compression =
+                from.optional("compression", "true", NodeFile::yesOrNo).orElse(true);
+        return NodeFile.valid(
+                from.place(),
+                () -> new GossipConfig(
+                        node,
+                        listen,
+                        advertise.orElse(null),
+                        join,
+                        profile,
+                        label,
+                        keys.orElse(null),
+                        compression,
+                        Bytes.EMPTY,
+                        GossipConfig.DEFAULT_PROTOCOL,
+                        TableLimits.DEFAULT));
+    }
+
+    private static HostPort listenAddress(String text) {
+        return TypedAddress.parse(text, GossipConfig.DEFAULT_PORT);
+    }
+
+    private static Profile profile(String text) {
+        return switch (text) {
+            case "lan" -> Profile.lan();
+            case "wan" -> Profile.wan();
+            case "local" -> Profile.local();
+            default ->
+                throw new IllegalArgumentException("\"" + text + "\" is no profile: allowed are lan, wan, local");
+        };
+    }
+}

@@ -1,0 +1,403 @@
+package io.dunlin.daemon.config;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.docker.DockerPlugin;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.lb.FlowTable;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.KeysConfig;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.RemoteSpec;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.MacAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The YAML file that describes a node: its keys, and what is made of them. */
+public final class NodeFile {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** The rotation adds it to the current time in milliseconds, which must not overflow. */
+    private static final Duration MAX_KEY_INTERVAL = Duration.ofMillis(Long.MAX_VALUE / 2);
+
+    private final String file;
+    private final Function<String, IpAddress> interfaces;
+    private final NamedFiles files;
+
+    private NodeFile(String file, Function<String, IpAddress> interfaces) {
+        this.file = file;
+        this.interfaces = interfaces;
+        this.files = NamedFiles.of(file);
+    }
+
+    /**
+     * Reads and checks a node's file. Nothing but the file is looked at, and the files that it names.
+     *
+     * @throws BadInput the file cannot be read, or anything in it is wrong
+     */
+    public static NodePlan read(Path path) {
+        return read(path, InterfaceAddress::require);
+    }
+
+    /**
+     * The same.
+     *
+     * @param interfaces finds the address of an interface that the file names in place of the data path's
+     */
+    public static NodePlan read(Path path, Function<String, IpAddress> interfaces) {
+        return parse(path.toString(), text(path), interfaces);
+    }
+
+    /**
+     * Whether the file has nothing but comments, as the one that an installation begins with: then it describes no node. One without a word may
+     * have lost them in a crash, and is refused like any that is wrong.
+     *
+     * @throws BadInput the file cannot be read
+     */
+    public static boolean isCommentAlone(Path path) {
+        List<String> lines = text(path)
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .toList();
+        return !lines.isEmpty() && lines.stream().allMatch(line -> line.startsWith("#"));
+    }
+
+    /** As {@link #read}, from its text. */
+    public static NodePlan parse(String file, String text) {
+        return parse(file, text, InterfaceAddress::require);
+    }
+
+    private static NodePlan parse(String file, String text, Function<String, IpAddress> interfaces) {
+        var plan = new NodeFile(file, interfaces).node(YamlReader.read(file, text));
+        PlanCheck.checkFile(plan);
+        return plan;
+    }
+
+    /** A file with every key there is, each explained: what {@code overlay-node run --help} shows. */
+    public static String reference() {
+        try (var in = NodeFile.class.getResourceAsStream("node.yaml")) {
+            return new String(
+                    Objects.requireNonNull(in, "node.yaml is missing in the program")
+                            .readAllBytes(),
+                    StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String text(Path path) {
+        byte[] bytes;
+        if (Files.isDirectory(path)) {
+            throw new BadInput(path + " is a directory: --config takes a node's file");
+        }
+        try (var in = Files.newInputStream(path)) {
+            bytes = in.readNBytes(YamlReader.MAX_BYTES + 1);
+        } catch (IOException e) {
+            throw new BadInput(
+                    Files.exists(path)
+                            ? "cannot read " + path + ": " + OneLine.reason(e)
+                            : path + ": no such file (overlay-node run --help shows one to start from)",
+                    e);
+        }
+        if (bytes.length > YamlReader.MAX_BYTES) {
+            throw new BadInput(path + " is larger than the " + YamlReader.MAX_BYTES + " bytes a node's file may have");
+        }
+        return PlainText.decode(bytes, line -> path + ":" + line + ": ").toString();
+    }
+
+    private NodePlan node(YamlNode.Mapping document) {
+        var top = new MappingReader(
+                file,
+                "",
+                document,
+                "node",
+                "dataPath",
+                "gossip",
+                "keys",
+                "pools",
+                "names",
+                "gateway",
+                "control",
+                "metrics",
+                "ui",
+                "docker",
+                "associations",
+                "networks");
+        String name = top.name("node", "node", "host1");
+        var path = top.mapping(
+                "dataPath",
+                "{address: 192.168.39.1}",
+                "address",
+                "advertise",
+                "port",
+                "mtu",
+                "socket",
+                "workers",
+                "offloads",
+                "aead",
+                "maxFlows");
+        var named = NodeConfig.named(name);
+        var address = path.required(
+                "address",
+                "192.168.39.1",
+                text -> InterfaceAddress.isName(text) ? interfaces.apply(text) : IpAddress.parse(text));
+        var options = path.optional("advertise", "203.0.113.1", NodeOptions.DEFAULT::advertise)
+                .orElse(NodeOptions.DEFAULT)
+                .gateway(GatewayReader.read(top));
+        int port = path.whole("port", NodeConfig.VXLAN_PORT, NodeConfig.VXLAN_PORT, named::port);
+        int mtu = path.whole("mtu", 1500, 0, named::underlayMtu);
+        var socket = path.optional("socket", "auto", NodeFile::socketKind).orElse(NodeConfig.SocketKind.AUTO);
+        int workers = path.whole("workers", 2, 0, named::workers);
+        boolean offloads = path.optional("offloads", "true", NodeFile::yesOrNo).orElse(true);
+        var aead = path.optional("aead", "auto", NodeFile::engine).orElse(NodeConfig.Engine.AUTO);
+        int maxFlows = path.whole("maxFlows", 65_536, FlowTable.DEFAULT_MAX_FLOWS, named::maxFlows);
+        var gossip = top.has("gossip") ? GossipReader.read(top, name, address, files) : null;
+        var keys = keys(top, gossip, files);
+        var pools = PoolsReader.read(top, files);
+        var names = NamesReader.read(top);
+        var node = valid(
+                path.place(),
+                () -> new NodeConfig(
+                        name, address, port, mtu, socket, workers, offloads, aead, gossip, keys, pools, names,
+                        maxFlows));
+        var _ = valid(path.place(), () -> Optional.ofNullable(options.reachedAt(node)));
+        var networks = top
+                .mappings(
+                        "networks",
+                        "{name: backend, vni: 4096, subnets: [10.0.0.0/24]}",
+                        "name",
+                        "vni",
+                        "subnets",
+                        "encrypted",
+                        "internal",
+                        "gateway",
+                        "mtu",
+                        "endpoints",
+                        "remotes",
+                        "services")
+                .stream()
+                .map(this::network)
+                .toList();
+        Optional<Path> control = top.optional("control", "/run/dunlin/host1.sock", files::made);
+        var _ = top.optional("metrics", "127.0.0.1:9464", ListenAddress::parse); // NodePlan.metrics
+        var _ = top.optional("ui", "127.0.0.1:8642", ListenAddress::parse); // NodePlan.ui
+        var associations = AssociationReader.read(top, RANDOM::nextLong, files);
+        Optional<Path> docker = top.optional("docker", "true", NodeFile::docker).flatMap(Function.identity());
+        return new NodePlan(
+                top.place(),
+                document.settings("networks"),
+                node,
+                options,
+                control,
+                associations,
+                networks,
+                files.notes(),
+                docker);
+    }
+
+    private static KeysConfig keys(MappingReader top, @Nullable GossipConfig gossip, NamedFiles files) {
+        if (!top.has("keys")) {
+            return KeysConfig.DEFAULT;
+        }
+        var from = top.mapping("keys", "{every: 12h}", "every", "ringFile");
+        if (gossip == null || gossip.keyRing() == null) {
+            throw new BadInput(from.place() + "keys turn among nodes whose gossip is encrypted: give \"gossip\" with a"
+                    + " \"keyFile\" too, or take \"keys\" away");
+        }
+        Duration every = from.optional("every", "12h", NodeFile::duration)
+                .orElse(KeysConfig.DEFAULT.rotation().interval());
+        if (every.compareTo(MAX_KEY_INTERVAL) > 0) {
+            throw new BadInput(
+                    from.place() + "\"every\" is too long: the maximum is " + MAX_KEY_INTERVAL.toHours() + "h");
+        }
+        var ringFile = from.optional("ringFile", "/var/lib/dunlin/ring", files::kept);
+        return valid(from.place(), () -> {
+            KeysConfig keys = KeysConfig.DEFAULT.every(every);
+            return ringFile.map(keys::ringFile).orElse(keys);
+        });
+    }
+
+    /**
+     * A time as people write it: 12h, 1h30m, 0.5s.
+     *
+     * @throws IllegalArgumentException naming what was given and what is allowed
+     */
+    public static Duration duration(String text) {
+        try {
+            return Duration.parse("PT" + text);
+        } catch (DateTimeParseException e) {
+            throw new IllegalArgumentException(
+                    "\"" + text + "\" is no time: allowed are hours, minutes and seconds like 12h or 1h30m", e);
+        }
+    }
+
+    private static NodeConfig.SocketKind socketKind(String text) {
+        return switch (text) {
+            case "auto" -> NodeConfig.SocketKind.AUTO;
+            case "linux" -> NodeConfig.SocketKind.LINUX;
+            case "portable" -> NodeConfig.SocketKind.PORTABLE;
+            default ->
+                throw new IllegalArgumentException(
+                        "\"" + text + "\" is no kind of socket: allowed are auto, linux, portable");
+        };
+    }
+
+    private static NodeConfig.Engine engine(String text) {
+        return switch (text) {
+            case "auto" -> NodeConfig.Engine.AUTO;
+            case "ipsec-mb" -> NodeConfig.Engine.IPSEC_MB;
+            case "openssl" -> NodeConfig.Engine.OPENSSL;
+            case "jdk" -> NodeConfig.Engine.JDK;
+            default ->
+                throw new IllegalArgumentException(
+                        "\"" + text + "\" is no engine of AES-GCM: allowed are auto, ipsec-mb, openssl, jdk");
+        };
+    }
+
+    static boolean yesOrNo(String text) {
+        return switch (text) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw new IllegalArgumentException("\"" + text + "\": allowed are true and false");
+        };
+    }
+
+    /** Reads which daemon of Docker's is served: the usual one, none, or that with a run-time directory of its own. */
+    private static Optional<Path> docker(String text) {
+        if (text.startsWith("/")) {
+            return Optional.of(Path.of(text));
+        }
+        return switch (text) {
+            case "true" -> Optional.of(DockerPlugin.RUN);
+            case "false" -> Optional.empty();
+            default ->
+                throw new IllegalArgumentException("\"" + text
+                        + "\": allowed are true, false, and the directory that has docker.sock, such as /run");
+        };
+    }
+
+    private NodePlan.Network network(MappingReader from) {
+        String name = from.name("name", "network", "backend");
+        @Nullable Vni vni = from.has("vni") ? new Vni(from.whole("vni", NetworkSpec.FIRST_VNI, 0, Vni::new)) : null;
+        int mtu = from.whole("mtu", 1450, 0, NetworkSpec.named(name)::mtu);
+        List<Cidr> subnets = from.each("subnets", "10.0.0.0/24", Cidr::parse);
+        boolean isEncrypted =
+                from.optional("encrypted", "true", NodeFile::yesOrNo).orElse(false);
+        boolean isInternal =
+                from.optional("internal", "true", NodeFile::yesOrNo).orElse(false);
+        var spec = valid(from.place(), () -> new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, mtu));
+        boolean hasGateway = from.optional("gateway", "true", NodeFile::yesOrNo).orElse(false);
+        var endpoints = from
+                .mappings(
+                        "endpoints",
+                        "{name: web.1, addresses: [10.0.0.2]}",
+                        "name",
+                        "addresses",
+                        "namespace",
+                        "pid",
+                        "device",
+                        "routes",
+                        "gateway",
+                        "service",
+                        "weight")
+                .stream()
+                .map(this::endpoint)
+                .toList();
+        var remotes = from
+                .mappings(
+                        "remotes",
+                        "{name: web.2, addresses: [10.0.0.3], vtep: 192.168.39.2}",
+                        "name",
+                        "addresses",
+                        "vtep",
+                        "mac")
+                .stream()
+                .map(this::remote)
+                .toList();
+        return new NodePlan.Network(
+                from.place(),
+                spec,
+                hasGateway,
+                endpoints,
+                remotes,
+                ServicesReader.read(from),
+                ServicesReader.published(from));
+    }
+
+    private NodePlan.Endpoint endpoint(MappingReader from) {
+        String name = from.name("name", "endpoint", "web.1");
+        List<IpAddress> addresses = from.each("addresses", "10.0.0.2", IpAddress::parse);
+        String device = from.optional("device", "eth0", Function.identity()).orElse(EndpointSpec.DEFAULT_DEVICE);
+        List<Cidr> routes = from.each("routes", "0.0.0.0/0", Cidr::parse);
+        var place = place(from);
+        @Nullable
+        String service = from.optional("service", "web", Function.identity()).orElse(null);
+        int weight = from.whole("weight", 2, 1, EndpointSpec.named(name)::weight);
+        var spec = valid(from.place(), () -> new EndpointSpec(name, addresses, device, place, routes, service, weight));
+        @Nullable
+        Boolean gateway = from.optional("gateway", "true", NodeFile::yesOrNo).orElse(null);
+        return new NodePlan.Endpoint(from.place(), spec, gateway);
+    }
+
+    private static EndpointSpec.Place place(MappingReader from) {
+        if (from.has("pid") && from.has("namespace")) {
+            throw new BadInput(from.place()
+                    + "both \"namespace\" and \"pid\" are given: keep the one that names the workload's namespace");
+        }
+        if (from.has("pid")) {
+            int pid = from.whole("pid", 1234, 0);
+            if (pid < 1) {
+                throw new BadInput(
+                        from.place() + "pid " + pid + ": allowed are the numbers of running processes, from 1");
+            }
+            return new EndpointSpec.Place.NamespacePid(pid);
+        }
+        return from.<EndpointSpec.Place>optional(
+                        "namespace", "/run/netns/web1", path -> new EndpointSpec.Place.NamespacePath(absolute(path)))
+                .orElseGet(EndpointSpec.Place.OwnNamespace::new);
+    }
+
+    private static Path absolute(String path) {
+        if (!path.startsWith("/")) {
+            throw new IllegalArgumentException(
+                    "\"" + path + "\" is not an absolute path (like /run/netns/" + path + ")");
+        }
+        return Path.of(path);
+    }
+
+    private NodePlan.Remote remote(MappingReader from) {
+        String name = from.name("name", "endpoint", "web.2");
+        List<IpAddress> addresses = from.each("addresses", "10.0.0.3", IpAddress::parse);
+        var vtep = from.required("vtep", "192.168.39.2", IpAddress::parse);
+        var mac = from.optional("mac", "\"02:42:0a:00:00:03\"", MacAddress::parse);
+        var spec = valid(from.place(), () -> new RemoteSpec(name, addresses, vtep, mac.orElse(null)));
+        return new NodePlan.Remote(from.place(), spec);
+    }
+
+    /** What {@code make} makes; its {@link IllegalArgumentException} is a {@link BadInput} with the place. */
+    static <T> T valid(String place, Supplier<T> make) {
+        try {
+            return make.get();
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(place + e.getMessage(), e);
+        }
+    }
+}

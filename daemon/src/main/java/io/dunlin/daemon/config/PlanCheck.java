@@ -1,0 +1,357 @@
+package io.dunlin.daemon.config;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.vxlan.InnerMtu;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What no part of a node's file shows by itself: things taken twice, addresses that lie outside, an MTU that does not fit. Subnets of
+ * different networks may overlap, for the VNI keeps them apart.
+ */
+public final class PlanCheck {
+    /** RFC 8200 section 5. */
+    private static final int IPV6_MINIMUM_MTU = 1280;
+
+    /** The largest IP packet, and so the largest MTU that a node takes from an interface. */
+    private static final int MAXIMUM_MTU = 65_535;
+
+    /** What Linux takes for the name of a TUN device; it would read "%" as a template. */
+    private static final Pattern DEVICE = Pattern.compile("[!-~&&[^/:%]]{1,15}");
+
+    private final NodePlan plan;
+    private final Map<String, String> devices = new HashMap<>();
+
+    private PlanCheck(NodePlan plan) {
+        this.plan = plan;
+    }
+
+    /**
+     * Refuses a plan whose parts do not go together.
+     *
+     * @throws BadInput with the first thing that is wrong, in the order of the file
+     */
+    public static void check(NodePlan plan) {
+        new PlanCheck(plan).check();
+    }
+
+    /**
+     * Refuses the same in a node's file, and what only a file can get wrong. A command that asks a portable node for a device is refused by the node.
+     *
+     * @throws BadInput with the first thing that is wrong
+     */
+    static void checkFile(NodePlan plan) {
+        var check = new PlanCheck(plan);
+        check.check();
+        if (check.isPortable()) {
+            plan.networks().stream()
+                    .flatMap(network -> network.endpoints().stream())
+                    .findFirst()
+                    .ifPresent(endpoint -> {
+                        throw new BadInput(
+                                endpoint.place() + "endpoint \"" + endpoint.name()
+                                        + "\" needs a TUN device, which a node with \"socket: portable\" cannot make: remove one of the two");
+                    });
+        }
+    }
+
+    private void check() {
+        node();
+        associations();
+        var names = new HashMap<String, String>();
+        var vnis = new HashMap<Integer, String>();
+        var ports = new HashMap<String, String>();
+        for (var network : plan.networks()) {
+            String name = network.spec().name();
+            String first = names.put(name, network.place());
+            if (first != null) {
+                throw new BadInput(network.place() + "network \"" + name + "\" is there already (" + withoutColon(first)
+                        + "): give each its own name");
+            }
+            @Nullable Vni vni = network.spec().vni();
+            String other = vni == null ? null : vnis.put(vni.value(), name);
+            if (other != null) {
+                throw new BadInput(network.place() + "VNI " + vni + " of network \"" + name
+                        + "\" is taken by network \"" + other + "\": give each network its own");
+            }
+            subnets(network);
+            mtu(network);
+            gateway(network);
+            attachments(network);
+            ports(network, ports);
+        }
+    }
+
+    /** @param taken the host's, and whose they are */
+    private static void ports(NodePlan.Network network, Map<String, String> taken) {
+        for (var port : network.ports()) {
+            String whose = "service \"" + port.spec().service() + "\"";
+            PublishedPort asked = port.spec().port();
+            if (asked.published() == 0 && !asked.isOnHost()) {
+                throw new BadInput(port.place() + whose + " publishes " + asked
+                        + " without saying at which port of the host: write 8080:80 (managers of a swarm choose one)");
+            }
+            String other = taken.put(port.name(), whose);
+            if (other != null) {
+                throw new BadInput(port.place() + "port " + port.name() + " of " + whose + " is already in use by "
+                        + other + ": give it another");
+            }
+        }
+    }
+
+    private void node() {
+        if (!isOneHost(dataPath()) || dataPath().equals(IpAddress.ofIpv4(-1))) {
+            throw new BadInput(plan.place() + "data-path address " + dataPath()
+                    + " is not the address of one host: give one of this host's, or the name of an interface");
+        }
+        if (isPortable() && plan.node().workers() > 1) {
+            throw new BadInput(plan.place() + "a portable socket has one worker, not "
+                    + plan.node().workers() + ": remove \"workers\" or \"socket\"");
+        }
+    }
+
+    private boolean isPortable() {
+        return plan.node().socket() == NodeConfig.SocketKind.PORTABLE;
+    }
+
+    private static boolean isOneHost(IpAddress address) {
+        InetAddress host = address.toInetAddress();
+        return !host.isAnyLocalAddress() && !host.isMulticastAddress();
+    }
+
+    private void associations() {
+        for (var each : plan.associations().outbound()) {
+            IpAddress peer = each.vtep();
+            IpAddress own = dataPath();
+            if (peer.equals(own) || peer.isIpv4() != own.isIpv4()) {
+                throw new BadInput(
+                        plan.place() + "associations: peer " + peer + " cannot be reached from the data-path address "
+                                + own + ": give another host's, both IPv4 or both IPv6");
+            }
+        }
+    }
+
+    private void subnets(NodePlan.Network network) {
+        for (Cidr subnet : network.spec().subnets()) {
+            IpAddress own = dataPath();
+            if (subnet.contains(own)) {
+                throw new BadInput(network.place() + "subnet " + subnet + " contains the data-path address " + own
+                        + ": the overlay's addresses must differ from the underlay's");
+            }
+        }
+    }
+
+    private void mtu(NodePlan.Network network) {
+        // Without a number the node asks the interface, and checks again then.
+        int underlay =
+                plan.node().underlayMtu() == 0 ? MAXIMUM_MTU : plan.node().underlayMtu();
+        var spec = network.spec();
+        int overhead = InnerMtu.overhead(underlay, dataPath().isIpv4(), spec.isEncrypted());
+        if (spec.mtu() > underlay - overhead) {
+            throw new BadInput(network.place() + "inner MTU " + spec.mtu() + " does not fit: underlay " + underlay
+                    + " − " + overhead + " leaves " + (underlay - overhead));
+        }
+        for (Cidr subnet : spec.subnets()) {
+            if (!subnet.base().isIpv4() && underlay - overhead < IPV6_MINIMUM_MTU) {
+                throw new BadInput(network.place() + "underlay MTU " + underlay + " − " + overhead + " leaves "
+                        + (underlay - overhead) + ", less than the " + IPV6_MINIMUM_MTU + " that IPv6 (" + subnet
+                        + ") needs");
+            }
+        }
+    }
+
+    private static void gateway(NodePlan.Network network) {
+        if (!network.spec().isInternal()) {
+            return;
+        }
+        String name = network.spec().name();
+        if (network.hasGateway()) {
+            throw new BadInput(network.place() + "network \"" + name
+                    + "\" is internal, and has no way out: take \"gateway\" or \"internal\" away");
+        }
+        for (var endpoint : network.endpoints()) {
+            if (network.options(endpoint).hasGateway()) {
+                throw new BadInput(endpoint.place() + "network \"" + name + "\" is internal, and endpoint \""
+                        + endpoint.name() + "\" has no way out there: take its \"gateway\" away");
+            }
+        }
+    }
+
+    private void attachments(NodePlan.Network network) {
+        var names = new HashMap<String, Named>();
+        var addresses = new HashMap<IpAddress, String>();
+        for (var endpoint : network.endpoints()) {
+            String name = endpoint.spec().name();
+            name(network, new Named("endpoint", name, endpoint.place()), names);
+            addresses(
+                    network, endpoint.place(), "endpoint", name, endpoint.spec().addresses(), addresses);
+            device(endpoint);
+            routes(endpoint);
+            tun(endpoint);
+        }
+        for (var remote : network.remotes()) {
+            String name = remote.spec().name();
+            if (remote.spec().addresses().isEmpty()) {
+                throw new BadInput(
+                        remote.place() + "endpoint \"" + name + "\" has no address (like addresses: [10.0.0.2])");
+            }
+            name(network, new Named("endpoint", name, remote.place()), names);
+            addresses(network, remote.place(), "endpoint", name, remote.spec().addresses(), addresses);
+            vtep(remote);
+        }
+        services(network, addresses);
+    }
+
+    /** A service may have an endpoint's name, but not its address. */
+    private static void services(NodePlan.Network network, Map<IpAddress, String> addresses) {
+        var names = new HashMap<String, Named>();
+        for (var service : network.services()) {
+            String name = service.spec().name();
+            name(network, new Named("service", name, service.place()), names);
+            addresses(network, service.place(), "service", name, service.spec().vips(), addresses);
+        }
+    }
+
+    /** Refuses a name that is taken. Upper and lower case are one, as in DNS (RFC 4343), where workloads ask for these names. */
+    private static void name(NodePlan.Network network, Named one, Map<String, Named> names) {
+        Named first = names.putIfAbsent(one.name().toLowerCase(Locale.ROOT), one);
+        if (first != null) {
+            boolean isSame = first.name().equals(one.name());
+            throw new BadInput(one.place() + one.kind() + " \"" + one.name() + "\" is there already in network \""
+                    + network.spec().name() + "\" ("
+                    + (isSame ? "" : "\"" + first.name() + "\", ") + withoutColon(first.place())
+                    + "): give each its own name"
+                    + (isSame ? "" : ", not one that differs in upper and lower case alone"));
+        }
+    }
+
+    /** What has a name, and where that stands. */
+    private record Named(String kind, String name, String place) {}
+
+    /** A place begins messages, with a colon behind it; here it stands inside one. */
+    private static String withoutColon(String place) {
+        return place.replaceFirst(": $", "");
+    }
+
+    /** @param all taken ones, and whose they are */
+    private static void addresses(
+            NodePlan.Network network,
+            String place,
+            String kind,
+            String name,
+            List<IpAddress> own,
+            Map<IpAddress, String> all) {
+        String whose = kind + " \"" + name + "\"";
+        for (IpAddress address : own) {
+            String other = all.put(address, whose);
+            if (other != null) {
+                throw new BadInput(place + "address " + address + " of " + whose + " is taken by " + other);
+            }
+            if (network.spec().subnets().isEmpty()) {
+                continue; // they come from the pool, and the node checks then
+            }
+            @Nullable
+            Cidr subnet = network.spec().subnets().stream()
+                    .filter(candidate -> candidate.contains(address))
+                    .findFirst()
+                    .orElse(null);
+            if (subnet == null) {
+                throw new BadInput(place + "address " + address + " is outside the subnets "
+                        + network.spec().subnets() + " of network \""
+                        + network.spec().name() + "\"");
+            }
+            if (address.equals(subnet.address(1))) {
+                throw new BadInput(place + "address " + address + " is the gateway of " + subnet + ": " + kind
+                        + "s begin at " + subnet.address(2));
+            }
+            if (address.equals(subnet.base()) || (address.isIpv4() && address.equals(subnet.last()))) {
+                throw new BadInput(place + "address " + address + " is the "
+                        + (address.equals(subnet.base()) ? "first" : "broadcast") + " address of " + subnet
+                        + ", which no " + kind + " can have");
+            }
+        }
+    }
+
+    private void device(NodePlan.Endpoint endpoint) {
+        var spec = endpoint.spec();
+        String where = switch (spec.place()) {
+            case EndpointSpec.Place.NamespacePath(var path) -> "namespace " + path;
+            case EndpointSpec.Place.NamespacePid(long pid) -> "the namespace of process " + pid;
+            case EndpointSpec.Place.OwnNamespace() -> "the node's own namespace";
+            case EndpointSpec.Place.InMemory() -> "the memory of " + spec.name(); // without a device: in nobody's way
+        };
+        String other = devices.put(where + " " + spec.device(), spec.name());
+        if (other != null) {
+            throw new BadInput(endpoint.place() + "device " + spec.device() + " in " + where
+                    + " is taken by endpoint \"" + other + "\": give one of them another \"device\"");
+        }
+    }
+
+    private void tun(NodePlan.Endpoint endpoint) {
+        EndpointSpec spec = endpoint.spec();
+        if (spec.place() instanceof EndpointSpec.Place.InMemory) {
+            return;
+        }
+        String whose = endpoint.place() + "endpoint \"" + spec.name() + "\"";
+        if (!DEVICE.matcher(spec.device()).matches()) {
+            throw new BadInput(whose + ": device name \"" + spec.device()
+                    + "\" must be 1 to 15 printable ASCII characters, without space, \"/\", \":\" and \"%\"");
+        }
+        if (spec.place() instanceof EndpointSpec.Place.OwnNamespace && Boolean.TRUE.equals(endpoint.gateway())) {
+            throw new BadInput(
+                    whose + " is in the network namespace of the node, whose own packets would come back to it:"
+                            + " remove its \"gateway\", or give it a \"namespace\"");
+        }
+    }
+
+    private static void routes(NodePlan.Endpoint endpoint) {
+        for (Cidr route : endpoint.spec().routes()) {
+            boolean ipv4 = route.base().isIpv4();
+            if (!endpoint.spec().addresses().isEmpty()
+                    && endpoint.spec().addresses().stream().noneMatch(address -> address.isIpv4() == ipv4)) {
+                throw new BadInput(endpoint.place() + "route " + route + " needs an " + (ipv4 ? "IPv4" : "IPv6")
+                        + " address, and endpoint \"" + endpoint.spec().name() + "\" has "
+                        + endpoint.spec().addresses());
+            }
+        }
+    }
+
+    private void vtep(NodePlan.Remote remote) {
+        @Nullable IpAddress vtep = remote.spec().vtep();
+        IpAddress own = dataPath();
+        if (vtep == null) {
+            throw new BadInput(remote.place() + "\"vtep\" is missing (like vtep: 192.168.39.2)");
+        }
+        if (!isOneHost(vtep)) {
+            throw new BadInput(remote.place() + "VTEP " + vtep + " is not the address of one host");
+        }
+        if (vtep.equals(own)) {
+            throw new BadInput(
+                    remote.place() + "VTEP " + vtep + " is this node's own data-path address: write the endpoint under"
+                            + " \"endpoints\", or name the VTEP it lives behind");
+        }
+        if (vtep.isIpv4() != own.isIpv4()) {
+            throw new BadInput(remote.place() + "VTEP " + vtep + " cannot be reached from the data-path address " + own
+                    + ": both must be IPv4 or both IPv6");
+        }
+    }
+
+    private IpAddress dataPath() {
+        @Nullable IpAddress address = plan.node().dataPath();
+        if (address == null) {
+            throw new IllegalStateException(NodeConfig.class.getSimpleName() + " without a data path");
+        }
+        return address;
+    }
+}

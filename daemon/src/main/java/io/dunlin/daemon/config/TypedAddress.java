@@ -1,0 +1,51 @@
+package io.dunlin.daemon.config;
+
+import io.dunlin.gossip.transport.HostPort;
+import java.net.Inet6Address;
+
+/**
+ * Parses {@code HOST[:PORT]} as a person typed it. Unlike {@link HostPort#parse}, which also reads what programs wrote, it refuses an IPv6 address
+ * that seems to end in a port: {@code fd00::1:7946} is a valid address, but hardly the one that was meant (RFC 5952 section 6).
+ */
+public final class TypedAddress {
+    private static final int FIRST_UNPRIVILEGED_PORT = 1024;
+
+    /** An autoconfigured interface identifier has this many groups, and its last one consists of decimal digits by chance (RFC 4291 section 2.5.1). */
+    private static final int GROUPS_OF_IDENTIFIER = 4;
+
+    private TypedAddress() {}
+
+    /**
+     * Parses an address with an optional port.
+     *
+     * @throws IllegalArgumentException if it is malformed or ambiguous; the message shows how to write it
+     */
+    public static HostPort parse(String text, int defaultPort) {
+        HostPort address = HostPort.parse(text, defaultPort);
+        int colon = text.lastIndexOf(':');
+        if (address.host().equals(text) && colon > 0 && endsInPort(text, colon, defaultPort)) {
+            throw new IllegalArgumentException("\"" + text + "\" is ambiguous: write [" + text.substring(0, colon) + "]"
+                    + text.substring(colon) + " for an address with a port, or [" + text + "] for an address alone");
+        }
+        return address;
+    }
+
+    private static boolean endsInPort(String text, int colon, int defaultPort) {
+        String last = text.substring(colon + 1);
+        if (!last.matches("[1-9]\\d{0,3}") || !isIpv6(text.substring(0, colon))) {
+            return false;
+        }
+        int port = Integer.parseInt(last);
+        int groups = text.substring(text.indexOf("::") + 2).split(":", -1).length;
+        return port == defaultPort || port >= FIRST_UNPRIVILEGED_PORT && groups != GROUPS_OF_IDENTIFIER;
+    }
+
+    private static boolean isIpv6(String text) {
+        try {
+            var _ = Inet6Address.ofLiteral(text);
+            return true;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.dunlin.daemon.desired;
+
+import io.dunlin.daemon.config.NodePlan;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What sets two wanted states apart. Whatever is in neither list stays up untouched.
+ *
+ * @param removed wanted no more
+ * @param added wanted from now on
+ * @param changed wanted otherwise, which takes it down and puts it up anew; so is all that stays in a network that changed
+ */
+public record Difference(List<Item> removed, List<Item> added, List<Item> changed) {
+    public Difference {
+        removed = List.copyOf(removed);
+        added = List.copyOf(added);
+        changed = List.copyOf(changed);
+    }
+
+    /** What can be wanted. */
+    public enum Kind {
+        NETWORK,
+        REMOTE,
+        ENDPOINT,
+        SERVICE,
+        PORT
+    }
+
+    /**
+     * One thing that is wanted.
+     *
+     * @param network the network it is in; of a network its own name
+     */
+    public record Item(Kind kind, String network, String name) {
+        static Item of(NodePlan.Network network) {
+            return new Item(Kind.NETWORK, network.name(), network.name());
+        }
+
+        static Item of(String network, NodePlan.Part part) {
+            Kind kind = switch (part) {
+                case NodePlan.Endpoint _ -> Kind.ENDPOINT;
+                case NodePlan.Remote _ -> Kind.REMOTE;
+                case NodePlan.Service _ -> Kind.SERVICE;
+                case NodePlan.Port _ -> Kind.PORT;
+            };
+            return new Item(kind, network, part.name());
+        }
+    }
+
+    static Difference between(List<NodePlan.Network> before, List<NodePlan.Network> after) {
+        Map<Item, Object> old = items(before);
+        Map<Item, Object> now = items(after);
+        Set<String> changedNetworks = now.keySet().stream()
+                .filter(item -> item.kind() == Kind.NETWORK && old.containsKey(item))
+                .filter(item -> !Objects.equals(now.get(item), old.get(item)))
+                .map(Item::name)
+                .collect(Collectors.toSet());
+        var removed = new ArrayList<>(old.keySet());
+        removed.removeIf(now::containsKey);
+        var added = new ArrayList<Item>();
+        var changed = new ArrayList<Item>();
+        now.forEach((item, spec) -> {
+            Object was = old.get(item);
+            if (was == null) {
+                added.add(item);
+            } else if (changedNetworks.contains(item.network()) || !was.equals(spec)) {
+                changed.add(item);
+            }
+        });
+        return new Difference(removed, added, changed);
+    }
+
+    private static Map<Item, Object> items(List<NodePlan.Network> networks) {
+        var items = new LinkedHashMap<Item, Object>();
+        for (NodePlan.Network network : networks) {
+            items.put(Item.of(network), network.spec());
+            network.parts().forEach(part -> items.put(Item.of(network.name(), part), network.settings(part)));
+        }
+        return items;
+    }
+
+    /** What goes, and what goes to come back otherwise. */
+    Set<Item> takenDown() {
+        return union(removed, changed);
+    }
+
+    /** What comes, and what comes back otherwise. */
+    Set<Item> putUp() {
+        return union(added, changed);
+    }
+
+    private static Set<Item> union(List<Item> some, List<Item> others) {
+        var all = new HashSet<>(some);
+        all.addAll(others);
+        return all;
+    }
+
+    public boolean isNothing() {
+        return removed.isEmpty() && added.isEmpty() && changed.isEmpty();
+    }
+}

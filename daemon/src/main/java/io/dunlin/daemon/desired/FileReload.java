@@ -1,0 +1,83 @@
+package io.dunlin.daemon.desired;
+
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.upkeep.Upkeep;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a running node's file again, and brings the node to what it says. Any thread.
+ *
+ * @param file reads it, as at the start
+ */
+public record FileReload(Supplier<NodePlan> file, KeptNetworks networks) {
+    /** For what is put up: it mostly takes milliseconds. What takes longer is reported as waiting. */
+    private static final Duration MOMENT = Duration.ofSeconds(5);
+
+    /**
+     * What a reload did, or would do.
+     *
+     * @param needsRestart keys whose new values a restart brings
+     * @param waiting what is not up yet, and why
+     */
+    public record Outcome(Difference difference, List<String> needsRestart, List<Waiting> waiting) {
+        public Outcome {
+            needsRestart = List.copyOf(needsRestart);
+            waiting = List.copyOf(waiting);
+        }
+    }
+
+    /** Something that is not up, and why. */
+    public record Waiting(Difference.Item item, String why) {}
+
+    /**
+     * Says what {@link #run} would do.
+     *
+     * @throws BadInput the file is wrong
+     */
+    public Outcome check() {
+        NodePlan plan = read();
+        Wanted now = networks.wanted();
+        return new Outcome(
+                Difference.between(now.networks(), now.reload(plan).networks()), now.needsRestart(plan), List.of());
+    }
+
+    /**
+     * Takes down what the file wants no more, and puts up what is new.
+     *
+     * @throws BadInput the file is wrong, or the node cannot have what it says. Everything is as before
+     */
+    public Outcome run() throws InterruptedException {
+        NodePlan plan = read();
+        KeptNetworks.Change change = networks.change(wanted -> wanted.reload(plan));
+        await(change.begun().values().stream().map(Upkeep.Progress::tried).toList());
+        var waiting = new ArrayList<Waiting>();
+        for (Difference.Item item : change.begun().keySet()) {
+            networks.waitsFor(item).ifPresent(why -> waiting.add(new Waiting(item, why)));
+        }
+        return new Outcome(change.difference(), networks.wanted().needsRestart(plan), waiting);
+    }
+
+    private NodePlan read() {
+        NodePlan plan = file.get();
+        plan.associations().wipe(); // those that the node has are the ones it was started with
+        return plan;
+    }
+
+    private static void await(List<CompletableFuture<@Nullable Void>> some) throws InterruptedException {
+        try {
+            CompletableFuture.allOf(some.toArray(CompletableFuture[]::new))
+                    .get(MOMENT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            // each that is not up says why itself
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.dunlin.daemon.desired;
+
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.RemoteEndpoint;
+import io.dunlin.node.upkeep.AttachedEndpoint;
+import io.dunlin.node.upkeep.Attachment;
+import io.dunlin.node.upkeep.Kept;
+import io.dunlin.node.upkeep.KeptEndpoint;
+import io.dunlin.node.upkeep.KeptPort;
+import io.dunlin.node.upkeep.KeptService;
+import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.vxlan.io.linux.LinuxException;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** A network that the node takes part in, and what is kept up in it. One thread at a time changes it. */
+final class KeptNetwork {
+    // errno(3), the same on all architectures: whatever is missing, waiting does not bring it
+    private static final int EPERM = 1;
+    private static final int EACCES = 13;
+
+    /** Up to so many remotes are named in a line each. */
+    private static final int NAMED = 100;
+
+    private final OverlayNetwork network;
+    private final Upkeep upkeep;
+    private final Consumer<String> lines;
+    private final Map<Difference.Item, Kept> kept = new ConcurrentHashMap<>();
+    private final Map<Difference.Item, RemoteEndpoint> remotes = new ConcurrentHashMap<>();
+
+    KeptNetwork(OverlayNetwork network, Upkeep upkeep, Consumer<String> lines) {
+        this.network = network;
+        this.upkeep = upkeep;
+        this.lines = lines;
+    }
+
+    /**
+     * Makes remotes known, and begins to keep endpoints and services, unless they are there.
+     *
+     * @param isNew which of those that are wanted it is about
+     * @return how it goes, by thing
+     * @throws BadInput a remote does not fit; nothing is begun then
+     */
+    Map<Difference.Item, Upkeep.Progress> putUp(NodePlan.Network wanted, Predicate<Difference.Item> isNew) {
+        Predicate<NodePlan.Part> isMissing =
+                part -> isNew.test(item(part)) && !kept.containsKey(item(part)) && !remotes.containsKey(item(part));
+        learn(wanted.remotes().stream().filter(isMissing).toList()); // first: a workload's first packet finds its way
+        var begun = new LinkedHashMap<Difference.Item, Upkeep.Progress>();
+        List<NodePlan.Endpoint> endpoints =
+                wanted.endpoints().stream().filter(isMissing).toList();
+        endpoints.forEach(
+                each -> network.reserve(each.spec())); // before a service asks for one; a workload may come much later
+        for (var endpoint : endpoints) {
+            var one = new KeptEndpoint(endpoint.spec(), () -> attach(endpoint, wanted.options(endpoint)), lines);
+            begun.put(item(endpoint), keep(endpoint, one, "endpoint "));
+        }
+        for (var service : wanted.services()) {
+            if (isMissing.test(service)) {
+                var one = new KeptService(service.name(), () -> offer(service), lines);
+                begun.put(item(service), keep(service, one, "service "));
+            }
+        }
+        for (var port : wanted.ports()) {
+            if (isMissing.test(port)) {
+                var one = new KeptPort(port.name(), () -> open(port), lines);
+                begun.put(item(port), keep(port, one, "port "));
+            }
+        }
+        return begun;
+    }
+
+    private Difference.Item item(NodePlan.Part part) {
+        return Difference.Item.of(network.spec().name(), part);
+    }
+
+    private Upkeep.Progress keep(NodePlan.Part part, Kept one, String kind) {
+        kept.put(item(part), one);
+        return upkeep.keep(one, kind + part.name());
+    }
+
+    private void learn(List<NodePlan.Remote> some) {
+        if (some.isEmpty()) {
+            return;
+        }
+        try {
+            network.remotes(some.stream().map(NodePlan.Remote::spec).toList())
+                    .forEach(known -> remotes.put(
+                            new Difference.Item(
+                                    Difference.Kind.REMOTE,
+                                    network.spec().name(),
+                                    known.spec().name()),
+                            known));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            String message = String.valueOf(e.getMessage());
+            String place = some.stream()
+                    .filter(each -> message.contains("endpoint \"" + each.name() + "\""))
+                    .findFirst()
+                    .map(NodePlan.Remote::place)
+                    .orElse("");
+            throw new BadInput(place + message, e);
+        }
+        if (some.size() > NAMED) {
+            long vteps =
+                    some.stream().map(each -> each.spec().vtep()).distinct().count();
+            lines.accept(some.size() + " remotes behind " + vteps + " nodes");
+            return;
+        }
+        for (var remote : some) {
+            lines.accept("remote " + remote.name() + ": " + remote.spec().addresses() + " behind "
+                    + remote.spec().vtep());
+        }
+    }
+
+    private Attachment.Undo attach(NodePlan.Endpoint described, EndpointOptions options) throws IOException {
+        try {
+            Endpoint attached = network.attach(described.spec(), options);
+            lines.accept("endpoint " + described.name() + ": " + attached.spec().addresses() + " on "
+                    + described.spec().device() + where(described.spec().place()));
+            return new AttachedEndpoint(attached::suspend, attached::close, attached::refusal);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(described.place() + e.getMessage(), e);
+        } catch (LinuxException e) {
+            if (e.errno() == EPERM || e.errno() == EACCES) {
+                throw new BadInput(described.place() + e.getMessage(), e);
+            }
+            network.reserve(described.spec());
+            throw e;
+        } catch (IllegalStateException | IOException e) { // an address is taken, or none is free: that changes
+            network.reserve(described.spec());
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static String where(EndpointSpec.Place place) {
+        return switch (place) {
+            case EndpointSpec.Place.NamespacePath(var path) -> " in " + path;
+            case EndpointSpec.Place.NamespacePid(long pid) -> " in the namespace of process " + pid;
+            case EndpointSpec.Place.OwnNamespace() -> "";
+            case EndpointSpec.Place.InMemory() -> " in memory";
+        };
+    }
+
+    private Attachment.Undo offer(NodePlan.Service described) throws IOException {
+        try {
+            var own = network.services().own(described.name()); // a command has made it just now
+            var made = own.isPresent() ? own.get() : network.service(described.spec());
+            lines.accept("service " + made.name() + ": "
+                    + (made.vips().isEmpty()
+                            ? "without virtual IP"
+                            : made.vips().toString()));
+            return made::close;
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new BadInput(described.place() + e.getMessage(), e);
+        }
+    }
+
+    private Attachment.Undo open(NodePlan.Port described) throws IOException {
+        NodePlan.Publication spec = described.spec();
+        try {
+            var opened = new OpenedPort(network.ports().open(spec.service(), spec.port()));
+            lines.accept("port " + described.name() + " leads to service " + spec.service() + " of network "
+                    + network.spec().name());
+            return opened;
+        } catch (IllegalStateException e) { // no address is free: that changes
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    OverlayNetwork network() {
+        return network;
+    }
+
+    /** Why an endpoint or a service is not up; empty if it is, or if it is not wanted. Any thread. */
+    Optional<String> waitsFor(Difference.Item item) {
+        Kept one = kept.get(item);
+        return one == null ? Optional.empty() : one.waitsFor();
+    }
+
+    /** Takes down what is here of these, and returns when it is down. */
+    void takeDown(Collection<Difference.Item> gone) {
+        upkeep.drop(gone.stream().map(kept::remove).filter(Objects::nonNull).toList());
+        for (Difference.Item item : gone) {
+            if (item.kind() == Difference.Kind.ENDPOINT
+                    && item.network().equals(network.spec().name())) {
+                network.unreserve(item.name());
+            }
+            RemoteEndpoint remote = remotes.remove(item);
+            if (remote != null) {
+                remote.close();
+                lines.accept("remote " + item.name() + " is known no more");
+            }
+        }
+    }
+
+    /** Takes everything down, and leaves the network. */
+    void close() {
+        upkeep.drop(kept.values());
+        kept.keySet().stream()
+                .filter(item -> item.kind() == Difference.Kind.ENDPOINT)
+                .forEach(endpoint -> network.unreserve(endpoint.name())); // managers would keep their addresses
+        kept.clear();
+        try {
+            network.close();
+            lines.accept("network " + network.spec().name() + " is left");
+        } catch (IOException e) {
+            lines.accept("network " + network.spec().name() + " left something behind: " + e.getMessage());
+        }
+    }
+}

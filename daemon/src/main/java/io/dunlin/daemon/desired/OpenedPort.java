@@ -1,0 +1,19 @@
+package io.dunlin.daemon.desired;
+
+import io.dunlin.node.OpenPort;
+import io.dunlin.node.upkeep.Attachment;
+import java.io.IOException;
+import java.util.Optional;
+
+/** A published port as something that is kept up. */
+record OpenedPort(OpenPort port) implements Attachment.Undo {
+    @Override
+    public void close() throws IOException {
+        port.close();
+    }
+
+    @Override
+    public Optional<String> outdated() {
+        return port.trouble();
+    }
+}

@@ -1,0 +1,74 @@
+package io.dunlin.daemon.docker;
+
+import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.daemon.handlers.Participation;
+import io.dunlin.daemon.swarm.Belonging;
+import io.dunlin.daemon.swarm.Companion;
+import io.dunlin.docker.DockerPlugin;
+import io.dunlin.node.PoolsConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The host's Docker daemon, if the node's plan says that it is served.
+ *
+ * @param directory for what is to be found again when the node starts anew
+ */
+public record DockerDaemon(Path directory) implements Companion {
+    private static final String STATE = "docker.json";
+    private static final String GRANTS = "grants";
+
+    /** Has the node remember which addresses it granted, wherever its file says nothing of that: containers run on while it starts anew. */
+    @Override
+    public NodePlan completed(NodePlan plan) throws IOException {
+        PoolsConfig pools = plan.node().pools();
+        if (plan.docker().isEmpty() || pools.stateFile() != null) {
+            return plan;
+        }
+        Files.createDirectories(directory);
+        return plan.pools(pools.stateFile(directory.resolve(GRANTS)));
+    }
+
+    @Override
+    public Belonging.Care attend(
+            Participation participation, KeptNetworks networks, NodePlan plan, Consumer<String> lines) {
+        if (plan.docker().isEmpty()) {
+            return List::of;
+        }
+        try {
+            return new Serving(DockerPlugin.start(
+                    new DockersNetworks(networks, participation),
+                    plan.docker().get(),
+                    directory.resolve(STATE),
+                    new SecureRandom(),
+                    lines));
+        } catch (IOException e) {
+            throw new BadInput("docker: " + OneLine.reason(e), e);
+        }
+    }
+
+    private record Serving(DockerPlugin plugin) implements Belonging.Care {
+        @Override
+        public List<Request> requests() {
+            return List.of();
+        }
+
+        @Override
+        public List<String> troubles() {
+            return plugin.troubles();
+        }
+
+        @Override
+        public void close() {
+            plugin.close();
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.dunlin.daemon.docker;
+
+import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.Wanted;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.docker.Participation;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.OverlayNetwork;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Has a node keep up the networks that Docker wants, beside those of its file and of commands. */
+final class DockersNetworks implements Participation {
+    private static final String DOCKER = "Docker";
+
+    private final KeptNetworks networks;
+    private final io.dunlin.daemon.handlers.Participation participation;
+
+    /** Networks that the node takes part in for Docker alone. */
+    private final Set<String> joined = ConcurrentHashMap.newKeySet();
+
+    DockersNetworks(KeptNetworks networks, io.dunlin.daemon.handlers.Participation participation) {
+        this.networks = networks;
+        this.participation = participation;
+    }
+
+    @Override
+    public OverlayNetwork join(NetworkSpec network) throws IOException {
+        networks.hold(network.name(), DOCKER);
+        Optional<OverlayNetwork> there = networks.network(network.name());
+        if (there.isPresent()) {
+            return there.get();
+        }
+        try {
+            var _ = networks.change(wanted -> joined(wanted, network));
+        } catch (BadInput e) {
+            networks.letGo(network.name(), DOCKER);
+            joined.remove(network.name()); // a command may make it, and then it stays when Docker leaves it
+            throw new IllegalStateException(Wanted.toCommand(e).getMessage(), e);
+        }
+        return networks.network(network.name())
+                .orElseThrow(() -> new IOException("network " + network.name() + " is being left"));
+    }
+
+    private Wanted joined(Wanted wanted, NetworkSpec network) {
+        if (wanted.network(network.name()).isPresent()) {
+            return wanted;
+        }
+        joined.add(network.name());
+        Wanted inSwarm = participation.joined(wanted, network.name());
+        return inSwarm.network(network.name()).isPresent() ? inSwarm : inSwarm.create(network);
+    }
+
+    @Override
+    public void leave(String network) {
+        networks.letGo(network, DOCKER);
+        if (joined.remove(network)) {
+            var _ = networks.change(wanted -> wanted.release(network));
+        }
+    }
+}

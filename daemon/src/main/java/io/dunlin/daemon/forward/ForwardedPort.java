@@ -1,0 +1,199 @@
+package io.dunlin.daemon.forward;
+
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.KernelSendBuffer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.StandardSocketOptions;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/** A port of the host, or a Unix domain socket: each connection to it goes on to a workload. */
+public final class ForwardedPort implements Forwarding {
+    private static final int MOST_CONNECTIONS = 1000;
+
+    /** The first buffer of each direction, in bytes. */
+    private static final int SMALL_BUFFER = 1 << 12;
+
+    /** Replaces the first buffer while data keeps filling it and memory is not scarce. */
+    private static final int LARGE_BUFFER = 1 << 14;
+
+    /** The heap that a connection takes here, in bytes: two small buffers, and the stacks and objects of two virtual threads. */
+    private static final int MEMORY = 2 * SMALL_BUFFER + 6144;
+
+    /** Accepting pauses for this long after it has failed, usually for lack of file descriptors. */
+    private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
+
+    private final Entrance entrance;
+    private final ServerSocketChannel listener;
+    private final Way way;
+    private final BufferBudget budget;
+    private final Consumer<String> troubles;
+    private final Semaphore free = new Semaphore(MOST_CONNECTIONS);
+    private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Begins to take connections.
+     *
+     * @param entrance closed with this
+     * @param budget is charged for each connection
+     * @param troubles gets a line for each connection that does not get through, from any thread
+     */
+    public ForwardedPort(Entrance entrance, Way way, BufferBudget budget, Consumer<String> troubles) {
+        this.entrance = entrance;
+        this.listener = entrance.listener();
+        this.way = way;
+        this.budget = budget;
+        this.troubles = troubles;
+        Thread.ofVirtual().name("forward").start(this::accept);
+    }
+
+    @Override
+    public String text() throws IOException {
+        return entrance.text();
+    }
+
+    private void accept() {
+        boolean isFailing = false;
+        while (listener.isOpen()) {
+            try {
+                admit(listener.accept());
+                isFailing = false;
+            } catch (IOException e) {
+                if (listener.isOpen()) {
+                    if (!isFailing) {
+                        troubles.accept("cannot accept connections: " + OneLine.of(e));
+                    }
+                    isFailing = true;
+                    LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
+                }
+            }
+        }
+    }
+
+    private void admit(SocketChannel client) throws IOException {
+        if (!free.tryAcquire()) {
+            client.close();
+            troubles.accept("more than " + MOST_CONNECTIONS + " connections at a time: refused one");
+        } else if (!budget.tryReserve(MEMORY)) {
+            free.release();
+            breakOff(client);
+            troubles.accept("the node's TCP memory is exhausted: refused a connection");
+        } else {
+            Thread.ofVirtual().name("forwarded").start(() -> lead(client));
+        }
+    }
+
+    private void lead(SocketChannel client) {
+        try (client) {
+            clients.add(client);
+            if (listener.isOpen()) {
+                join(client);
+            }
+        } catch (IOException e) {
+            troubles.accept(OneLine.of(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            clients.remove(client);
+            budget.release(MEMORY);
+            free.release();
+        }
+    }
+
+    private void join(SocketChannel client) throws IOException, InterruptedException {
+        try (Socket workload = way.dial(client)) {
+            workload.setTcpNoDelay(true); // who wrote the bytes has decided how to cut them
+            if (client.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
+                client.setOption(StandardSocketOptions.TCP_NODELAY, true);
+            }
+            Thread answers = Thread.ofVirtual()
+                    .name("forwarded-back")
+                    .start(() -> carry(client, workload, () -> {
+                        copy(workload.getInputStream(), sinkOf(client));
+                        client.shutdownOutput();
+                    }));
+            carry(client, workload, () -> {
+                copy(Channels.newInputStream(client), workload.getOutputStream()::write);
+                workload.shutdownOutput();
+            });
+            answers.join();
+        }
+    }
+
+    private interface Sink {
+        void write(byte[] data, int at, int bytes) throws IOException;
+    }
+
+    private Sink sinkOf(SocketChannel client) {
+        var sendBuffer = new KernelSendBuffer(budget);
+        OutputStream stream = Channels.newOutputStream(client);
+        return (data, at, bytes) -> {
+            stream.write(data, at, bytes);
+            int size = sendBuffer.wrote(bytes);
+            if (size > 0) {
+                client.setOption(StandardSocketOptions.SO_SNDBUF, size);
+            }
+        };
+    }
+
+    private void copy(InputStream from, Sink to) throws IOException {
+        var buffer = new byte[SMALL_BUFFER];
+        try {
+            for (int bytes = from.read(buffer); bytes >= 0; bytes = from.read(buffer)) {
+                to.write(buffer, 0, bytes);
+                boolean isOutgrown = bytes == SMALL_BUFFER && buffer.length == SMALL_BUFFER;
+                if (isOutgrown && !budget.isUnderPressure() && budget.tryReserve(LARGE_BUFFER - SMALL_BUFFER)) {
+                    buffer = new byte[LARGE_BUFFER];
+                }
+            }
+        } finally {
+            budget.release(buffer.length - SMALL_BUFFER);
+        }
+    }
+
+    private interface Copying {
+        void run() throws IOException;
+    }
+
+    /** Copies one direction to its end. Where that breaks off, both sides hear so. */
+    private static void carry(SocketChannel client, Socket workload, Copying copying) {
+        try {
+            copying.run();
+        } catch (IOException e) {
+            breakOff(client);
+            try (workload) {
+                workload.setSoLinger(true, 0); // a reset, and no end that looks like a whole answer
+            } catch (IOException closed) {
+                // the other direction was faster
+            }
+        }
+    }
+
+    private static void breakOff(SocketChannel client) {
+        try (client) {
+            if (client.supportedOptions().contains(StandardSocketOptions.SO_LINGER)) {
+                client.setOption(StandardSocketOptions.SO_LINGER, 0);
+            }
+        } catch (IOException e) {
+            // it is closed already
+        }
+    }
+
+    /** Takes no more connections, and ends those there are. */
+    @Override
+    public void close() throws IOException {
+        entrance.close();
+        clients.forEach(ForwardedPort::breakOff);
+    }
+}

@@ -1,0 +1,128 @@
+package io.dunlin.daemon.forward;
+
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.Endpoint;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.sockets.OverlayDatagramSocket;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** A UDP port of the host: what a client sends to it goes on to a workload, and what that answers goes back to the client. */
+public final class ForwardedUdpPort implements Forwarding {
+    private static final int MOST_CLIENTS = 1000;
+    private static final int LONGEST = 65_535;
+
+    /** The heap that a client takes, in bytes: its port, and the stack and objects of its virtual thread. */
+    private static final int CLIENT_MEMORY = 4096;
+
+    /** After that a client's answers no longer find it: as long as Linux's NAT keeps a stream (nf_conntrack_udp_timeout_stream). */
+    private static final Duration SILENCE = Duration.ofMinutes(2);
+
+    private final DatagramChannel channel;
+    private final InetSocketAddress target;
+    private final Endpoint endpoint;
+    private final BufferBudget budget;
+    private final Consumer<String> troubles;
+    private final Map<SocketAddress, OverlayDatagramSocket> clients = new ConcurrentHashMap<>();
+
+    /**
+     * Begins to take datagrams.
+     *
+     * @param address of the host; port 0: any that is free
+     * @param endpoint sends them on
+     * @param troubles gets a line for each datagram that does not get through, from any thread
+     */
+    public ForwardedUdpPort(HostPort address, HostPort target, Endpoint endpoint, Consumer<String> troubles)
+            throws IOException {
+        this.target = InetSocketAddress.createUnresolved(target.host(), target.port());
+        this.endpoint = endpoint;
+        this.budget = endpoint.socketHost().budget();
+        this.troubles = troubles;
+        this.channel = DatagramChannel.open();
+        try {
+            var _ = channel.bind(Entrance.find(address));
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+        Thread.ofVirtual().name("forward-udp").start(this::run);
+    }
+
+    @Override
+    public String text() throws IOException {
+        return HostPort.text((InetSocketAddress) channel.getLocalAddress());
+    }
+
+    private void run() {
+        var piece = ByteBuffer.allocate(LONGEST);
+        while (channel.isOpen()) {
+            try {
+                SocketAddress client = channel.receive(piece.clear());
+                OverlayDatagramSocket socket = clients.get(client);
+                if (socket == null) {
+                    socket = welcome(client);
+                }
+                socket.send(Arrays.copyOf(piece.array(), piece.position()));
+            } catch (IOException e) {
+                if (channel.isOpen()) {
+                    troubles.accept(target.getHostString() + ":" + target.getPort() + ": " + OneLine.of(e));
+                }
+            }
+        }
+    }
+
+    /** Gives a client a port of the endpoint, so that answers find it. */
+    private OverlayDatagramSocket welcome(SocketAddress client) throws IOException {
+        if (clients.size() >= MOST_CLIENTS) {
+            throw new IOException("more than " + MOST_CLIENTS + " clients at a time: refused one");
+        }
+        OverlayDatagramSocket socket = endpoint.datagramSocket(0);
+        try {
+            socket.connect(target);
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+        if (!budget.tryReserveFlow(CLIENT_MEMORY)) {
+            socket.close();
+            throw new IOException("the node's memory for connections is exhausted: refused a client");
+        }
+        clients.put(client, socket);
+        Thread.ofVirtual().name("forwarded-udp").start(() -> answer(client, socket));
+        return socket;
+    }
+
+    private void answer(SocketAddress client, OverlayDatagramSocket socket) {
+        try (socket) {
+            while (true) {
+                var _ = channel.send(socket.receive(SILENCE).data(), client);
+            }
+        } catch (SocketTimeoutException e) {
+            // it has what it wanted
+        } catch (IOException e) {
+            if (channel.isOpen()) {
+                troubles.accept(target.getHostString() + ":" + target.getPort() + ": " + OneLine.of(e));
+            }
+        } finally {
+            clients.remove(client, socket);
+            budget.release(CLIENT_MEMORY);
+        }
+    }
+
+    /** Takes no more datagrams, and forgets all clients. */
+    @Override
+    public void close() throws IOException {
+        channel.close();
+        clients.values().forEach(OverlayDatagramSocket::close);
+    }
+}

@@ -1,0 +1,123 @@
+package io.dunlin.daemon.forward;
+
+import io.dunlin.gossip.transport.HostPort;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.NoRouteToHostException;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Goes where each client asks for by SOCKS 5 (RFC 1928): it may connect, and names itself to nobody. */
+public record SocksProxy(SocketFactory overlay) implements Way {
+    private static final byte VERSION = 5;
+    private static final int CONNECT = 1;
+    private static final int IPV4 = 1;
+    private static final int NAME = 3;
+    private static final int IPV6 = 4;
+    private static final int IPV4_BYTES = 4;
+    private static final int IPV6_BYTES = 16;
+
+    private static final byte NO_AUTHENTICATION = 0;
+    private static final byte NO_METHOD = (byte) 0xff;
+
+    // What it answers (RFC 1928 section 6)
+    private static final byte DONE = 0;
+    private static final byte FAILED = 1;
+    private static final byte NO_ROUTE = 3;
+    private static final byte UNKNOWN_HOST = 4;
+    private static final byte REFUSED = 5;
+    private static final byte NO_SUCH_COMMAND = 7;
+    private static final byte NO_SUCH_ADDRESS = 8;
+
+    @Override
+    public Socket dial(SocketChannel client) throws IOException {
+        var in = new DataInputStream(Channels.newInputStream(client));
+        OutputStream out = Channels.newOutputStream(client);
+        HostPort target;
+        try {
+            greet(in, out);
+            target = target(in, out);
+        } catch (EOFException e) {
+            throw new IOException("a SOCKS client has gone before it said what it wants", e);
+        }
+        try {
+            Socket workload = Way.to(target, overlay).dial(client);
+            answer(out, DONE);
+            return workload;
+        } catch (IOException e) {
+            answer(out, reason(e.getCause()));
+            throw e;
+        }
+    }
+
+    private static void greet(DataInputStream in, OutputStream out) throws IOException {
+        if (in.readByte() != VERSION) {
+            throw new IOException(
+                    "a client speaks no SOCKS 5: set the program to \"socks5h\", which also has names looked up here");
+        }
+        var methods = new byte[in.readUnsignedByte()];
+        in.readFully(methods);
+        boolean isOpen = new String(methods, StandardCharsets.ISO_8859_1).indexOf(NO_AUTHENTICATION) >= 0;
+        out.write(new byte[] {VERSION, isOpen ? NO_AUTHENTICATION : NO_METHOD});
+        if (!isOpen) {
+            throw new IOException("a SOCKS client wants to say who it is: leave out user and password");
+        }
+    }
+
+    /** Reads what a client wants to reach, to its end: a connection that is closed with unread bytes takes the answer back. */
+    private static HostPort target(DataInputStream in, OutputStream out) throws IOException {
+        in.readByte(); // the version again
+        int command = in.readUnsignedByte();
+        in.readByte(); // reserved
+        int kind = in.readUnsignedByte();
+        var host = new byte
+                [switch (kind) {
+                    case IPV4 -> IPV4_BYTES;
+                    case IPV6 -> IPV6_BYTES;
+                    case NAME -> in.readUnsignedByte();
+                    default -> throw refused(out, NO_SUCH_ADDRESS, "an address of kind " + kind);
+                }];
+        in.readFully(host);
+        int port = in.readUnsignedShort();
+        if (command != CONNECT) {
+            throw refused(out, NO_SUCH_COMMAND, "command " + command + ", and this proxy only connects");
+        }
+        try {
+            return new HostPort(
+                    kind == NAME
+                            ? new String(host, StandardCharsets.US_ASCII)
+                            : InetAddress.getByAddress(host).getHostAddress(),
+                    port);
+        } catch (IllegalArgumentException e) {
+            throw refused(out, UNKNOWN_HOST, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static IOException refused(OutputStream out, byte answer, String what) throws IOException {
+        answer(out, answer);
+        return new IOException("a SOCKS client asks for " + what);
+    }
+
+    private static byte reason(@Nullable Throwable failure) {
+        return switch (failure) {
+            case UnknownHostException _ -> UNKNOWN_HOST;
+            case NoRouteToHostException _ -> NO_ROUTE;
+            case ConnectException _ -> REFUSED;
+            case null, default -> FAILED;
+        };
+    }
+
+    /** Says how it went, and that the proxy's own address is nobody's business: it is 0.0.0.0:0. */
+    private static void answer(OutputStream out, byte result) throws IOException {
+        out.write(new byte[] {VERSION, result, 0, IPV4, 0, 0, 0, 0, 0, 0});
+    }
+}

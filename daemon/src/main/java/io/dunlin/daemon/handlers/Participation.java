@@ -1,0 +1,19 @@
+package io.dunlin.daemon.handlers;
+
+import io.dunlin.daemon.desired.Wanted;
+
+/** Which networks a node takes part in as its endpoints come and go. */
+public interface Participation {
+    /** A node that stays in the networks it was told to be part of, and joins no others. */
+    Participation AS_TOLD = new Participation() {};
+
+    /** Adds the network that an endpoint is about to be attached to, where the node is not part of it yet. */
+    default Wanted joined(Wanted wanted, String network) {
+        return wanted;
+    }
+
+    /** Leaves out the network that an endpoint was detached from, where the node has no more use for it. */
+    default Wanted left(Wanted wanted, String network) {
+        return wanted;
+    }
+}

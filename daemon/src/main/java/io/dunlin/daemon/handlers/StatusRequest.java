@@ -1,0 +1,37 @@
+package io.dunlin.daemon.handlers;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.StatusReply;
+import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.node.OverlayNode;
+import java.util.List;
+
+/** How the node is. */
+record StatusRequest(OverlayNode node, KeptNetworks kept, NamedServices services) implements Request {
+    @Override
+    public String name() {
+        return "status";
+    }
+
+    @Override
+    public String form() {
+        return "{\"ask\":\"status\"}";
+    }
+
+    @Override
+    public boolean isQuestion() {
+        return true;
+    }
+
+    @Override
+    public Answer answer(JsonNode request) {
+        return Answer.of(StatusReply.of(node, services.all().services(), waiting(kept)));
+    }
+
+    static List<StatusReply.Waiting> waiting(KeptNetworks kept) {
+        return kept.waiting().stream()
+                .map(each -> new StatusReply.Waiting(each.what(), each.why()))
+                .toList();
+    }
+}

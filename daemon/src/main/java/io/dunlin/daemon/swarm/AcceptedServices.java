@@ -1,0 +1,105 @@
+package io.dunlin.daemon.swarm;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.overlay.OfferedService;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps one service that a node cannot apply from blocking the others. A node applies the swarm's services as a whole and refuses the whole for one
+ * conflict, such as a published service in a network whose MTU does not fit this host. This class then finds the culprits by bisection, leaves them as
+ * they were, and applies the rest.
+ */
+final class AcceptedServices {
+    private static final int MAX_NAMED = 3;
+
+    private final Consumer<Map<String, List<OfferedService>>> node;
+
+    // Written by the one thread that offers.
+    private volatile Map<Key, OfferedService> applied = Map.of();
+    private volatile Set<Key> refused = Set.of();
+
+    private record Key(String network, String service) {}
+
+    /** @param node applies all services, keyed by network, or throws {@link BadInput} and changes nothing */
+    AcceptedServices(Consumer<Map<String, List<OfferedService>>> node) {
+        this.node = node;
+    }
+
+    /**
+     * Applies as many of the services as the node accepts.
+     *
+     * @throws IllegalStateException naming those that it refused
+     */
+    void offer(Map<String, List<OfferedService>> all) {
+        Map<Key, OfferedService> wanted = byKey(all);
+        var reasons = new LinkedHashMap<Key, String>();
+        try {
+            apply(wanted);
+        } catch (BadInput _) { // the bisection meets the same refusal, and knows whose it is
+            var remaining = new LinkedHashMap<>(applied);
+            remaining.keySet().retainAll(wanted.keySet());
+            apply(remaining);
+            List<Key> changed = wanted.keySet().stream()
+                    .filter(key -> !Objects.equals(wanted.get(key), remaining.get(key)))
+                    .toList();
+            bisect(changed, wanted, reasons);
+        }
+        refused = Set.copyOf(reasons.keySet());
+        if (!reasons.isEmpty()) {
+            throw new IllegalStateException(reasons.entrySet().stream()
+                            .limit(MAX_NAMED)
+                            .map(each -> "service " + each.getKey().service() + " is skipped (" + each.getValue() + ")")
+                            .collect(Collectors.joining("; "))
+                    + (reasons.size() > MAX_NAMED ? "; and " + (reasons.size() - MAX_NAMED) + " more" : ""));
+        }
+    }
+
+    private void bisect(List<Key> keys, Map<Key, OfferedService> wanted, Map<Key, String> reasons) {
+        var next = new LinkedHashMap<>(applied);
+        keys.forEach(key -> next.put(key, wanted.get(key)));
+        try {
+            apply(next);
+        } catch (BadInput e) {
+            if (keys.size() > 1) {
+                bisect(keys.subList(0, keys.size() / 2), wanted, reasons);
+                bisect(keys.subList(keys.size() / 2, keys.size()), wanted, reasons);
+            } else {
+                keys.forEach(key -> reasons.put(key, String.valueOf(e.getMessage())));
+            }
+        }
+    }
+
+    private void apply(Map<Key, OfferedService> services) {
+        node.accept(byNetwork(services));
+        applied = services;
+    }
+
+    /** Returns the services with each refused one replaced by the version that the node has, if it has one. Thread-safe. */
+    Map<String, List<OfferedService>> withoutRefused(Map<String, List<OfferedService>> all) {
+        Map<Key, OfferedService> services = byKey(all);
+        refused.forEach(key -> services.computeIfPresent(key, (_, _) -> applied.get(key)));
+        return byNetwork(services);
+    }
+
+    private static Map<Key, OfferedService> byKey(Map<String, List<OfferedService>> all) {
+        var services = new LinkedHashMap<Key, OfferedService>();
+        all.forEach((network, offered) -> offered.forEach(
+                each -> services.put(new Key(network, each.spec().name()), each)));
+        return services;
+    }
+
+    private static Map<String, List<OfferedService>> byNetwork(Map<Key, OfferedService> services) {
+        var all = new HashMap<String, List<OfferedService>>();
+        services.forEach((key, each) ->
+                all.computeIfAbsent(key.network(), _ -> new ArrayList<>()).add(each));
+        return all;
+    }
+}

@@ -1,0 +1,67 @@
+package io.dunlin.daemon.swarm;
+
+import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.handlers.Participation;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.node.OverlayNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** What a node belongs to, and a companion that it serves there. */
+record Accompanied(Belonging belonging, Companion companion) implements Belonging {
+    @Override
+    public OverlayNode start(NodePlan plan) throws IOException {
+        return belonging.start(companion.completed(plan));
+    }
+
+    @Override
+    public Optional<GossipConfig> gossip(NodePlan plan) {
+        return belonging.gossip(plan);
+    }
+
+    @Override
+    public NodePlan first(NodePlan plan) {
+        return belonging.first(plan);
+    }
+
+    @Override
+    public Care attend(OverlayNode node, KeptNetworks networks, NodePlan plan, Consumer<String> lines) {
+        Care first = belonging.attend(node, networks, plan, lines);
+        try {
+            return new Both(first, companion.attend(first.participation(), networks, plan, lines));
+        } catch (RuntimeException e) {
+            first.close();
+            throw e;
+        }
+    }
+
+    private record Both(Care first, Care second) implements Care {
+        @Override
+        public List<Request> requests() {
+            return Stream.concat(first.requests().stream(), second.requests().stream())
+                    .toList();
+        }
+
+        @Override
+        public Participation participation() {
+            return first.participation();
+        }
+
+        @Override
+        public List<String> troubles() {
+            return Stream.concat(first.troubles().stream(), second.troubles().stream())
+                    .toList();
+        }
+
+        @Override
+        public void close() {
+            second.close();
+            first.close();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.dunlin.daemon.swarm;
+
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.errors.BadInput;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Waits for networks that a node's file names and its swarm does not have, and brings each up once somebody has made it. */
+final class LateNetworks implements AutoCloseable {
+    private static final Duration LOOK = Duration.ofSeconds(2);
+
+    private final Thread thread;
+
+    /**
+     * Begins to wait.
+     *
+     * @param isThere whether the swarm has a network of that name
+     * @param lines gets one for each that waits, and for each that comes, for people
+     */
+    LateNetworks(
+            List<NodePlan.Network> missing,
+            KeptNetworks networks,
+            OfferedServices services,
+            Predicate<String> isThere,
+            Host host,
+            Consumer<String> lines) {
+        missing.forEach(each -> lines.accept("network " + each.name()
+                + " waits: the swarm does not have it (\"overlay-node network create --attachable " + each.name()
+                + "\" makes it, on a manager)"));
+        var late = new ArrayList<>(missing);
+        var said = new HashSet<String>(); // a reason that lasts is said once
+        Consumer<String> news = line -> {
+            if (said.add(line)) {
+                lines.accept(line);
+            }
+        };
+        this.thread = Thread.ofVirtual().name("late-networks").start(() -> {
+            try {
+                while (!late.isEmpty()) {
+                    host.pause().sleep(LOOK);
+                    late.removeIf(each -> isThere.test(each.name()) && isUp(each, networks, services, news));
+                }
+            } catch (InterruptedException e) {
+                // the node is ending
+            }
+        });
+    }
+
+    private static boolean isUp(
+            NodePlan.Network network, KeptNetworks networks, OfferedServices services, Consumer<String> lines) {
+        try {
+            var _ = networks.change(wanted -> services.complete(wanted.with(network)));
+            return true;
+        } catch (BadInput e) {
+            lines.accept("network " + network.name() + " waits: " + e.getMessage());
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,83 @@
+package io.dunlin.daemon.swarm;
+
+import io.dunlin.cluster.identity.Identifiers;
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.ipam.AddressPlan;
+import io.dunlin.ipam.Subnet;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.addresses.IpamAddresses;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Brings what a node has into the swarm that it has joined: its networks, if it is a manager, and the addresses of its endpoints. */
+record Moving(SwarmPart membership, Host host, Consumer<String> lines) {
+    void bring(OverlayNode node) throws IOException {
+        for (OverlayNetwork network : node.networks()) {
+            bring(network.spec());
+            Optional<String> there = idOf(network.spec().name());
+            if (there.isPresent()) {
+                for (Endpoint endpoint : network.endpoints()) {
+                    bring(there.get(), endpoint);
+                }
+            }
+        }
+    }
+
+    /** Empty: the swarm has no such network yet, and the endpoints wait for it. */
+    private Optional<String> idOf(String network) throws IOException {
+        try {
+            return Optional.of(membership.network(network).id());
+        } catch (Refused e) {
+            return Optional.empty();
+        }
+    }
+
+    private void bring(NetworkSpec spec) throws IOException {
+        List<AddressPlan> subnets = spec.subnets().stream()
+                .map(subnet -> AddressPlan.of(Subnet.parse(subnet.toString())))
+                .toList();
+        var entry = new NetworkEntry(
+                Identifiers.next(host.random()),
+                spec.name(),
+                spec.vni() == null ? 0 : spec.vni().value(),
+                subnets,
+                spec.isEncrypted(),
+                spec.isInternal(),
+                true,
+                false,
+                0,
+                new TreeMap<>());
+        say("network " + spec.name(), membership.change(new Command.CreateNetwork(entry)));
+    }
+
+    /** @param network its id in the swarm */
+    private void bring(String network, Endpoint endpoint) throws IOException {
+        say(
+                "the addresses of endpoint " + endpoint.spec().name(),
+                membership.change(new Command.Attach(
+                        network,
+                        membership.node(),
+                        endpoint.spec().name(),
+                        endpoint.spec().addresses().stream()
+                                .map(IpamAddresses::address)
+                                .toList())));
+    }
+
+    /** Reports a refusal and goes on: a network that is missing is waited for, and an endpoint gets other addresses. */
+    private void say(String what, Outcome outcome) {
+        if (outcome instanceof Outcome.Refused(var reason, var text) && reason != Outcome.Reason.EXISTS) {
+            lines.accept(what + " did not come along: " + text);
+        }
+    }
+}

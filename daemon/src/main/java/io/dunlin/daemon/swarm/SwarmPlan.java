@@ -1,0 +1,40 @@
+package io.dunlin.daemon.swarm;
+
+import io.dunlin.daemon.config.InterfaceAddress;
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The plan of a node that has no file: what its host was told when it came into its swarm. */
+final class SwarmPlan {
+    private SwarmPlan() {}
+
+    /** @throws BadInput if the interface that it sits on has no address now */
+    static NodePlan of(String name, SwarmNode node) {
+        String place = node.place().dataPathPlace();
+        String address = InterfaceAddress.isName(place)
+                ? InterfaceAddress.find(place)
+                        .map(IpAddress::toString)
+                        .orElseThrow(() -> new BadInput("interface " + place + " has no address"))
+                : place;
+        int given = node.place().dataPathPort();
+        int port = given != 0
+                ? given
+                : node.membership().news().orElseThrow().view().dataPathPort();
+        return new NodePlan(
+                "",
+                Map.of("dataPath.address", place),
+                NodeConfig.named(name).dataPath(address).port(port),
+                NodeOptions.DEFAULT,
+                Optional.empty(),
+                SecurityAssociations.NONE,
+                List.of(),
+                List.of());
+    }
+}

@@ -1,0 +1,104 @@
+package io.dunlin.daemon.web;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.local.HttpRequest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * What {@code run --ui} serves: a page about the node, and the answers of {@code status} and {@code stats} that it is made of. It changes nothing. Browsers are told to run no script
+ * but its own, to send nothing elsewhere, and to let no other page read it.
+ */
+public final class PageSite implements WebServer.Site {
+    private static final String START = "index.html";
+    private static final List<String> FILES = List.of(
+            START,
+            "style.css",
+            "icon.svg",
+            "main.js",
+            "model.js",
+            "map.js",
+            "layout.js",
+            "lists.js",
+            "chart.js",
+            "dom.js",
+            "text.js");
+
+    private static final Map<String, String> TYPES = Map.of(
+            "html", "text/html; charset=utf-8",
+            "css", "text/css; charset=utf-8",
+            "js", "text/javascript; charset=utf-8",
+            "svg", "image/svg+xml");
+
+    /** What the page asks for, by path. */
+    private static final Map<String, String> QUESTIONS = Map.of("/v1/status", "status", "/v1/stats", "stats");
+
+    private static final Map<String, String> GUARD = Map.of(
+            "Content-Security-Policy",
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none';"
+                    + " form-action 'none'; frame-ancestors 'none'",
+            "Cross-Origin-Resource-Policy",
+            "same-origin",
+            "Cross-Origin-Opener-Policy",
+            "same-origin",
+            "Referrer-Policy",
+            "no-referrer",
+            "Cache-Control",
+            "no-store");
+
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private final HostCheck host;
+    private final ControlDesk desk;
+    private final Map<String, WebAnswer> files = new HashMap<>();
+
+    private PageSite(HostCheck host, ControlDesk desk) throws IOException {
+        this.host = host;
+        this.desk = desk;
+        for (String name : FILES) {
+            try (var in = PageSite.class.getResourceAsStream(name)) {
+                byte[] bytes = Objects.requireNonNull(in, () -> name + " is missing in the program")
+                        .readAllBytes();
+                String text = new String(bytes, StandardCharsets.UTF_8);
+                String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
+                files.put("/" + name, WebAnswer.ok(Objects.requireNonNull(type), text));
+            }
+        }
+        files.put("/", Objects.requireNonNull(files.get("/" + START)));
+    }
+
+    /**
+     * Serves it from now on.
+     *
+     * @param listen where; if it has a name, browsers may ask by that
+     * @param desk answers once there is a node
+     * @throws io.dunlin.daemon.errors.BadInput if the host does not have the address, or the port is taken
+     */
+    public static WebServer serve(HostPort listen, ControlDesk desk) throws IOException {
+        return WebServer.start(listen, new PageSite(new HostCheck(listen.host()), desk));
+    }
+
+    @Override
+    public WebAnswer answer(HttpRequest request) throws IOException {
+        if (!host.allows(request.headers().get("host"))) {
+            return WebAnswer.refused(
+                    "403 Forbidden",
+                    "this page is at an address, at localhost, or at the name that \"overlay-node run --ui\" was given");
+        }
+        String question = QUESTIONS.get(request.path());
+        if (question != null) {
+            Object reply = desk.ask(JsonNodeFactory.instance.objectNode().put("ask", question));
+            return WebAnswer.ok("application/json", JSON.writeValueAsString(reply))
+                    .with(GUARD);
+        }
+        WebAnswer file = files.get(request.path());
+        return file == null ? WebAnswer.refused("404 Not Found", "there is no such page") : file.with(GUARD);
+    }
+}

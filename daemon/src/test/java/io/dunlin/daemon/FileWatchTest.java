@@ -1,0 +1,88 @@
+package io.dunlin.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A file that is written as people, editors and Kubernetes do. */
+@Timeout(30)
+class FileWatchTest {
+    @TempDir
+    private Path directory;
+
+    /** What the file said whenever it was found changed. */
+    private final BlockingQueue<String> found = new LinkedBlockingQueue<>();
+
+    private FileWatch watch(Path file) throws IOException {
+        var watch = new FileWatch(file);
+        watch.start(() -> {
+            try {
+                found.add(Files.readString(file));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        return watch;
+    }
+
+    private void finds(String text) throws InterruptedException {
+        assertThat(found.poll(20, TimeUnit.SECONDS)).isEqualTo(text);
+    }
+
+    @Test
+    void aFileThatIsWrittenInPlaceAndOneThatTakesItsNameAreFound() throws Exception {
+        Path file = Files.writeString(directory.resolve("node.yaml"), "first");
+        try (var _ = watch(file)) {
+            Files.writeString(file, "second");
+            finds("second");
+            Files.move(
+                    Files.writeString(directory.resolve(".node.yaml.swp"), "third, by an editor"),
+                    file,
+                    StandardCopyOption.REPLACE_EXISTING);
+            finds("third, by an editor");
+            Files.writeString(file, "fourth");
+            finds("fourth");
+        }
+        assertThat(found).isEmpty();
+    }
+
+    @Test
+    void aBurstOfWritesIsOneChange() throws Exception {
+        Path file = Files.writeString(directory.resolve("node.yaml"), "");
+        try (var _ = watch(file)) {
+            for (int i = 1; i <= 50; i++) {
+                Files.writeString(file, "x".repeat(i));
+            }
+            finds("x".repeat(50));
+        }
+        assertThat(found).isEmpty();
+    }
+
+    @Test
+    void aLinkThatIsLedElsewhereIsFound() throws Exception {
+        Path file = directory.resolve("node.yaml");
+        Path data = directory.resolve("..data");
+        Files.createSymbolicLink(file, Path.of("..data/node.yaml"));
+        for (String version : new String[] {"v1", "v2"}) {
+            Files.writeString(Files.createDirectory(directory.resolve(version)).resolve("node.yaml"), version);
+        }
+        Files.createSymbolicLink(data, Path.of("v1"));
+        try (var _ = watch(file)) {
+            Files.move(
+                    Files.createSymbolicLink(directory.resolve("..next"), Path.of("v2")),
+                    data,
+                    StandardCopyOption.ATOMIC_MOVE);
+            finds("v2");
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.dunlin.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class HostAddressTest {
+    private final List<String> steps = new ArrayList<>();
+    private int attempts;
+    private int pauses;
+
+    private Optional<String> await(String address, Optional<String> device, int failures) throws IOException {
+        return new HostAddress(IpAddress.parse(address), device, _ -> pauses++)
+                .await(
+                        () -> {
+                            if (attempts++ < failures) {
+                                throw new IOException("not possible");
+                            }
+                            return "started";
+                        },
+                        steps::add);
+    }
+
+    @Test
+    void anAddressThatTheHostDoesNotHaveYetIsWaitedForAndThatIsSaidOnce() throws IOException {
+        assertThat(await("203.0.113.1", Optional.empty(), 3)).contains("started");
+        assertThat(pauses).isEqualTo(3);
+        assertThat(steps)
+                .singleElement()
+                .asString()
+                .startsWith("waits for the address 203.0.113.1, which no interface");
+    }
+
+    @Test
+    void whatFailsThoughTheAddressIsThereFailsAtOnce() {
+        assertThatThrownBy(() -> await("127.0.0.1", Optional.empty(), 1)).hasMessage("not possible");
+        assertThat(steps).isEmpty();
+    }
+
+    @Test
+    void anAddressThatItsInterfaceHasNoMoreIsNotWaitedForWhereThereIsAnother() throws IOException {
+        assertThat(await("203.0.113.1", Optional.of("lo"), 3)).isEmpty();
+        assertThat(steps).isEmpty();
+    }
+}

@@ -1,0 +1,72 @@
+package io.dunlin.daemon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.local.LineChannel;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+
+/** Any bytes from a client of the control socket, as lines and as HTTP: refused with a reason, or a request whose values are the same when they are sent again. */
+class ConnectionFuzzTest {
+    private static Path directory;
+    private static ServerSocketChannel listener;
+
+    @BeforeAll
+    static void listen() throws IOException {
+        directory = Files.createTempDirectory("dunlin-fuzz");
+        listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+        listener.bind(UnixDomainSocketAddress.of(directory.resolve("s")));
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        listener.close();
+        Files.delete(directory.resolve("s"));
+        Files.delete(directory);
+    }
+
+    @FuzzTest
+    void understandsOrRefusesAnyBytes(byte[] bytes) throws IOException {
+        try (var client = SocketChannel.open(listener.getLocalAddress());
+                var lines = new LineChannel(listener.accept(), ControlServer.LONGEST_REQUEST)) {
+            client.write(ByteBuffer.wrap(bytes));
+            client.shutdownOutput();
+            JsonNode request = request(lines);
+            assertThat(request.path("ask").asText()).isNotNull();
+            if (request.has("network")) {
+                var network = NetworkJson.of(request.get("network"));
+                assertThat(NetworkJson.of(NetworkJson.toJson(network))).isEqualTo(network);
+            }
+            if (request.has("endpoint")) {
+                var endpoint = EndpointJson.of(request.get("endpoint"));
+                assertThat(EndpointJson.of(EndpointJson.toJson(endpoint))).isEqualTo(endpoint);
+            }
+            if (request.has("service")) {
+                var service = ServiceJson.of(request.get("service"));
+                assertThat(ServiceJson.of(ServiceJson.toJson(service))).isEqualTo(service);
+            }
+        } catch (BadInput | IOException e) {
+            assertThat(e.getMessage()).isNotBlank();
+        }
+    }
+
+    private static JsonNode request(LineChannel lines) throws IOException {
+        Optional<String> first = lines.read();
+        if (first.isEmpty()) {
+            throw new BadInput("nothing was asked");
+        }
+        return Speech.of(first.get()).request(first.get(), lines);
+    }
+}

@@ -1,0 +1,209 @@
+package io.dunlin.daemon.api;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.dunlin.daemon.errors.BadInput;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The control server with many clients, slow clients and failing requests. */
+@Timeout(60)
+class ControlLoadTest {
+    private static final String OK = "{\"ok\":true}\n";
+    private static final Request.Answer DONE = Request.Answer.of(Map.of("ok", true));
+
+    private final List<SocketChannel> clients = new ArrayList<>();
+    private final AtomicInteger entered = new AtomicInteger();
+    private final CompletableFuture<Boolean> quorum = new CompletableFuture<>();
+
+    @TempDir
+    private Path directory;
+
+    private ControlServer server;
+
+    private record Canned(String name, boolean isQuestion, boolean isStream, Function<JsonNode, Answer> work)
+            implements Request {
+        @Override
+        public String form() {
+            return name;
+        }
+
+        @Override
+        public Answer answer(JsonNode request) {
+            return work.apply(request);
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        List<Request> requests = List.of(
+                new Canned("status", true, false, _ -> DONE),
+                new Canned("large", true, false, _ -> {
+                    entered.incrementAndGet();
+                    return Request.Answer.of("x".repeat(1 << 20));
+                }),
+                new Canned("cni", false, false, _ -> {
+                    entered.incrementAndGet();
+                    quorum.join();
+                    return DONE;
+                }),
+                new Canned("follow", false, true, _ -> client -> {
+                    entered.incrementAndGet();
+                    client.awaitItsEnd();
+                }),
+                new Canned(
+                        "overflow",
+                        false,
+                        false,
+                        _ -> Request.Answer.of(Math.addExact(Long.MAX_VALUE, 1L + entered.get()))),
+                new Canned("path", false, false, _ -> Request.Answer.of(Path.of("a\0b"))),
+                new Canned("late", false, false, _ -> client -> {
+                    client.send(1);
+                    throw new UnsupportedOperationException("halfway");
+                }));
+        // With this timeout, only eviction can make room within a test's time.
+        server = ControlServer.start(requests, directory.resolve("s"), Duration.ofHours(1));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        quorum.complete(true);
+        for (SocketChannel client : clients) {
+            client.close();
+        }
+        server.close();
+    }
+
+    /** Connects without blocking, as curl does: that fails at once if the backlog is full. */
+    private SocketChannel send(String text) throws IOException {
+        var client = SocketChannel.open(StandardProtocolFamily.UNIX);
+        clients.add(client);
+        client.configureBlocking(false);
+        assertThat(client.connect(UnixDomainSocketAddress.of(directory.resolve("s"))))
+                .isTrue();
+        client.configureBlocking(true);
+        client.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+        return client;
+    }
+
+    private SocketChannel ask(String name) throws IOException {
+        return send("{\"ask\":\"" + name + "\"}\n");
+    }
+
+    private static String answer(SocketChannel client) throws IOException {
+        return new String(Channels.newInputStream(client).readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void callsBeyondTheLimitsQueueAndAllSucceed() throws IOException {
+        var calls = new ArrayList<SocketChannel>();
+        for (int i = 0; i < ControlServer.MOST_CONNECTIONS + 100; i++) {
+            calls.add(send("POST /v1/cni HTTP/1.1\r\nContent-Length: 2\r\n\r\n{}"));
+        }
+        await(() -> entered.get() >= ControlServer.MAX_CHANGES);
+        assertThat(entered).hasValue(ControlServer.MAX_CHANGES);
+
+        quorum.complete(true);
+        for (SocketChannel call : calls) {
+            assertThat(answer(call)).startsWith("HTTP/1.1 200").endsWith(OK);
+        }
+    }
+
+    @Test
+    void queriesAreAnsweredWhileChangesAreBlocked() throws IOException {
+        for (int i = 0; i < 2 * ControlServer.MAX_CHANGES; i++) {
+            ask("cni");
+        }
+        await(() -> entered.get() == ControlServer.MAX_CHANGES);
+
+        assertThat(answer(ask("status"))).isEqualTo(OK);
+    }
+
+    @Test
+    void idleClientsAndHalfSentRequestsGiveWay() throws IOException {
+        for (int i = 0; i < ControlServer.MOST_CONNECTIONS + 20; i++) {
+            send(List.of("", "{\"ask\"", "GET /v1/status HTTP/1.1\r\n").get(i % 3));
+        }
+
+        assertThat(answer(ask("status"))).isEqualTo(OK);
+    }
+
+    @Test
+    void clientsThatDoNotReadTheirAnswersGiveWay() throws IOException {
+        for (int i = 0; i < ControlServer.MAX_QUERIES; i++) {
+            ask("large");
+        }
+        await(() -> entered.get() == ControlServer.MAX_QUERIES);
+
+        assertThat(answer(ask("status"))).isEqualTo(OK);
+    }
+
+    @Test
+    void streamsHaveALimitOfTheirOwn() throws IOException {
+        for (int i = 0; i < ControlServer.MAX_STREAMS; i++) {
+            ask("follow");
+        }
+        await(() -> entered.get() == ControlServer.MAX_STREAMS);
+
+        assertThat(answer(ask("follow"))).contains("running already");
+        assertThat(answer(ask("status"))).isEqualTo(OK);
+    }
+
+    @Test
+    void everyFailureIsAnsweredAndARepeatedInternalErrorStaysVisible() throws IOException {
+        assertThat(answer(ask("path"))).startsWith("{\"error\":\"Nul character not allowed");
+        assertThat(answer(ask("late")))
+                .startsWith("1\n{\"error\":\"internal error")
+                .contains("halfway");
+        assertThat(answer(ask("overflow"))).startsWith("{\"error\":\"internal error");
+        assertThat(answer(send("POST /v1/overflow HTTP/1.1\r\n\r\n"))).startsWith("HTTP/1.1 500");
+        assertThat(server.troubles()).singleElement().asString().contains("overflow", "ArithmeticException");
+
+        SocketChannel cutOff = send("POST /v1/status HTTP/1.1\r\nContent-Length: 9\r\n\r\n{");
+        cutOff.shutdownOutput();
+        assertThat(answer(cutOff)).contains("connection ended inside a request");
+    }
+
+    @Test
+    void aSyntaxErrorIsLocatedButNotQuoted() throws IOException {
+        assertThat(answer(send("{\"environment\":[hunter2]}\n")))
+                .contains("not JSON", "column")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void anOversizedRequestIsRefusedAlsoWhileTheClientIsStillSending() throws IOException {
+        var request = JsonNodeFactory.instance.objectNode().put("ask", "status").put("x", "x".repeat(2 << 20));
+        try (var client = ControlClient.connect(directory.resolve("s"))) {
+            assertThatThrownBy(() -> client.ask(request, JsonNode.class, () -> {}))
+                    .isInstanceOf(BadInput.class)
+                    .hasMessageContaining("the request is too large: the maximum is 65536 bytes");
+        }
+        String body = request.toString();
+        assertThat(answer(send("POST /v1/status HTTP/1.1\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)))
+                .startsWith("HTTP/1.1 400")
+                .contains("the request is too large");
+    }
+}

@@ -1,0 +1,110 @@
+package io.dunlin.daemon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.desired.FileReload;
+import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.handlers.Requests;
+import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.upkeep.Upkeep;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that carries nothing yet, and its control socket, for each test anew. */
+@Timeout(30)
+public class NodeUnderControl {
+    @TempDir
+    protected Path directory;
+
+    protected Path path;
+
+    protected OverlayNode node;
+
+    protected ControlServer server;
+
+    /** What the node's file says; nothing at the start. */
+    protected NodePlan file;
+
+    protected final Upkeep upkeep = new Upkeep();
+
+    @BeforeEach
+    final void start() throws IOException {
+        path = directory.resolve("own").resolve("n.sock");
+        var config = NodeConfig.named("n")
+                .dataPath("127.0.0.1")
+                .port(freePort())
+                .underlayMtu(1500)
+                .socket(NodeConfig.SocketKind.PORTABLE);
+        node = OverlayNode.start(config);
+        file = plan(config);
+        var reload = new FileReload(() -> file, new KeptNetworks(node, file, upkeep, _ -> {}));
+        server = ControlServer.start(Requests.of(node, reload, false), path);
+    }
+
+    private static NodePlan plan(NodeConfig config) {
+        return new NodePlan(
+                "node.yaml:1: ",
+                Map.of(),
+                config,
+                NodeOptions.DEFAULT,
+                Optional.empty(),
+                SecurityAssociations.NONE,
+                List.of(),
+                List.of());
+    }
+
+    /** All requests, to a node whose file says nothing of networks. */
+    public static List<Request> requests(OverlayNode node, boolean mayReveal) {
+        NodePlan plan = plan(node.config());
+        var networks = new KeptNetworks(node, plan, new Upkeep(), _ -> {});
+        return Requests.of(node, new FileReload(() -> plan, networks), mayReveal);
+    }
+
+    @AfterEach
+    final void stop() throws IOException {
+        server.close();
+        upkeep.close();
+        node.close();
+    }
+
+    protected static int freePort() throws IOException {
+        try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    protected String ask(String request) {
+        try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
+            channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.UTF_8)));
+            return everything(channel);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    protected static String everything(SocketChannel channel) throws IOException {
+        var bytes = ByteBuffer.allocate(64 << 10);
+        while (channel.read(bytes) >= 0) {
+            assertThat(bytes.hasRemaining()).isTrue();
+        }
+        return StandardCharsets.UTF_8.decode(bytes.flip()).toString();
+    }
+}

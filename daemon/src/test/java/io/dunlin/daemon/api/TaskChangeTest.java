@@ -1,0 +1,89 @@
+package io.dunlin.daemon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.daemon.api.TaskChange.Tasks;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.TaskSpec;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What scripts may say about tasks, and what is refused. */
+class TaskChangeTest {
+    private static final JsonMapper JSON = new JsonMapper();
+
+    private static TaskChange change(String tasks) throws JsonProcessingException {
+        return TaskChange.of(JSON.readTree("{\"tasks\":{" + tasks.replace('\'', '"') + "}}"))
+                .orElseThrow();
+    }
+
+    @Test
+    void whatIsMissingStaysAsItIs() throws JsonProcessingException {
+        Tasks before = change("'image':'nginx','arguments':['-g','x'],'environment':['A=1','B=2=3'],'replicas':3,"
+                        + "'constraints':['node.role==worker'],'stopGrace':'1m','pause':'5s','order':'Start-First'")
+                .create();
+        assertThat(before.spec().command()).containsExactly("nginx", "-g", "x");
+        assertThat(before.spec().stopGrace()).isEqualTo(Duration.ofMinutes(1));
+
+        Tasks after = change("'image':'nginx:2','withoutEnvironment':['A'],'onFailure':'rollback'")
+                .change(before);
+        assertThat(after.spec().command()).containsExactly("nginx:2", "-g", "x");
+        assertThat(after.spec().environment()).containsExactly("B=2=3");
+        assertThat(after.spec().stopGrace()).isEqualTo(Duration.ofMinutes(1));
+        assertThat(after.replicas().count()).isEqualTo(3);
+        assertThat(after.replicas().constraints()).containsExactly("node.role==worker");
+        assertThat(after.replicas().exchange()).isEqualTo(new Replicas.Exchange(1, Duration.ofSeconds(5), true, true));
+        assertThat(change("'arguments':[]").change(after).spec().command()).containsExactly("nginx:2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1048576, 1048576", "2048k, 2097152", "64M, 67108864", "64mb, 67108864", "1.5 GiB, 1610612736"})
+    void readsMemoryAsPeopleWriteIt(String text, long bytes) throws JsonProcessingException {
+        assertThat(change("'image':'a','memory':'" + text + "'").create().spec().memory())
+                .contains(bytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'replicas':1                              | either an image or a program
+            'image':'a','program':['b']               | either an image or a program
+            'program':['b'],'mounts':['/a:/b']        | leave out the mount /a:/b
+            'image':'a','mounts':['a:/b']             | mount "a:/b": allowed is
+            'image':'a','environment':['A']           | variable number 1 has no "="
+            'image':'a','environment':['KEY:hunter2'] | variable KEY has no "="
+            'image':'a','environment':['KEY hunter2=']| variable KEY has no "="
+            'image':'a','environment':{'A':'hunter2'} | "environment": allowed is a list
+            'image':'a','environment':'A=hunter2'     | "environment": allowed is a list
+            'image':'a','cpus':'Infinity'             | "Infinity" processors
+            'image':'a','stopGrace':'9999999999999h'  | grace period must be between
+            'image':'a','memory':'64X'                | memory "64X": allowed is
+            'image':'a','cpus':'two'                  | "two" processors: allowed is
+            'image':'a','restart':'always'            | restart condition "always": allowed are
+            'image':'a','order':'newest'              | "order" newest: allowed are start-first and stop-first
+            'image':'a','stopSignal':'STOPP'          | signal STOPP
+            'image':'a','replicas':-1                 | -1 replicas
+            'image':'a','everyNode':true,'replicas':1 | runs on every node has no number
+            'image':'a','replica':1                   | "replica": allowed here are
+            """)
+    void refusesWhatCannotBe(String tasks, String reason) {
+        assertThatThrownBy(() -> change(tasks).create())
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void aServiceStaysOfItsKind() throws JsonProcessingException {
+        var program = new Tasks(TaskSpec.program("/usr/bin/api"), Replicas.of(1));
+        TaskChange image = change("'image':'nginx'");
+        assertThatThrownBy(() -> image.change(program))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining("the service runs a program");
+    }
+}

@@ -1,0 +1,95 @@
+package io.dunlin.daemon.cni;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.handlers.Participation;
+import io.dunlin.node.NetworkSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a node does with containers' interfaces that it cannot give: none of these containers has a namespace. */
+class CniAttachmentsTest extends NodeUnderControl {
+    private final List<String> lines = new ArrayList<>();
+    private KeptNetworks networks;
+
+    @BeforeEach
+    void keep() {
+        networks = new KeptNetworks(node, file, upkeep, lines::add);
+    }
+
+    private CniAttachment attachment(Path namespace) {
+        var endpoint = JsonNodeFactory.instance
+                .objectNode()
+                .put("name", "web")
+                .put("namespace", namespace.toString())
+                .put("device", "eth0")
+                .put("gateway", false);
+        return new CniAttachment("backend", "0123", "backend", endpoint, 1);
+    }
+
+    private CniState state() throws IOException {
+        return new CniState(directory.resolve("cni.json"));
+    }
+
+    @Test
+    void theLastContainerLeavesANetworkThatACommandMade() throws IOException {
+        CniAttachment web = attachment(directory.resolve("none"));
+        CniState state = state();
+        state.add(web);
+        var _ = networks.change(
+                wanted -> wanted.create(NetworkSpec.named("backend").subnet("10.0.0.0/24"))
+                        .attach("backend", web.spec()));
+
+        new CniAttachments(networks, Participation.AS_TOLD, state).remove("backend", "0123", "eth0");
+
+        assertThat(networks.wanted().network("backend").orElseThrow().endpoints())
+                .isEmpty();
+        assertThat(state().all()).isEmpty();
+    }
+
+    @Test
+    void aNodeStartsWhereItsFileCannotBeWritten() throws IOException {
+        CniAttachment web = attachment(directory.resolve("none"));
+        CniState state = state();
+        state.add(web);
+        Files.createDirectories(directory.resolve("cni.json.new").resolve("in the way"));
+
+        new CniAttachments(networks, Participation.AS_TOLD, state).restore(lines::add);
+
+        assertThat(lines).singleElement().asString().contains("cannot write " + directory.resolve("cni.json"));
+        assertThat(networks.wanted().networks()).isEmpty();
+        assertThatThrownBy(() -> state.add(web)).isInstanceOf(IOException.class);
+        assertThat(state.all()).isEmpty();
+    }
+
+    @Test
+    void nobodyGetsTheInterfaceOfAContainerWhosePathIsHisNow() throws IOException {
+        CniState state = state();
+        state.add(attachment(Files.createFile(directory.resolve("reused"))));
+
+        new CniAttachments(networks, Participation.AS_TOLD, state).restore(lines::add);
+
+        assertThat(networks.wanted().networks()).isEmpty();
+        assertThat(state().all()).isEmpty();
+    }
+
+    @Test
+    void saysWhichFileItCannotRead() throws IOException {
+        Path readable = Files.writeString(directory.resolve("cni.json"), "{}");
+        Files.setPosixFilePermissions(readable, PosixFilePermissions.fromString("rw-r--r--"));
+        assertThatThrownBy(() -> new CniRuntimes(directory).attend(Participation.AS_TOLD, networks, file, lines::add))
+                .isInstanceOf(BadInput.class)
+                .hasMessageStartingWith("containers' interfaces: " + readable + ": mode rw-r--r--");
+    }
+}

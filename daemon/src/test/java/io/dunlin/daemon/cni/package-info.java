@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.daemon.cni;
+
+import org.jspecify.annotations.NullMarked;

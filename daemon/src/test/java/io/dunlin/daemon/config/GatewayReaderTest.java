@@ -1,0 +1,58 @@
+package io.dunlin.daemon.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.vxlan.wire.IpAddress;
+import org.junit.jupiter.api.Test;
+
+class GatewayReaderTest {
+    private static final String BEGINNING = "node: host1\ndataPath: {address: 192.168.39.1}\n";
+
+    private static NodePlan.Network network(String text) {
+        return NodeFile.parse("node.yaml", BEGINNING + "networks: [{name: backend, " + text + "}]")
+                .networks()
+                .getFirst();
+    }
+
+    private static EndpointOptions options(String ofNetwork, String ofEndpoint) {
+        NodePlan.Network network = network(ofNetwork + "endpoints: [{name: web.1, pid: 1234" + ofEndpoint + "}]");
+        return network.options(network.endpoints().getFirst());
+    }
+
+    @Test
+    void anEndpointDoesAsItSaysAndElseAsItsNetwork() {
+        EndpointOptions always = EndpointOptions.DEFAULT.gateway();
+        assertThat(options("", "")).isEqualTo(EndpointOptions.DEFAULT);
+        assertThat(options("", ", gateway: true")).isEqualTo(always);
+        assertThat(options("gateway: true, ", "")).isEqualTo(EndpointOptions.DEFAULT.gatewayUnlessRouted());
+        assertThat(options("gateway: true, ", ", gateway: true")).isEqualTo(always);
+        assertThat(options("gateway: true, ", ", gateway: false")).isEqualTo(EndpointOptions.DEFAULT);
+    }
+
+    @Test
+    void anInternalNetworkHasNoWayOut() {
+        assertThatThrownBy(() -> network("internal: true, gateway: true"))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining("network \"backend\" is internal, and has no way out");
+        assertThatThrownBy(() -> options("internal: true, ", ", gateway: true"))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining("endpoint \"web.1\" has no way out");
+    }
+
+    @Test
+    void rulesSayWhatIsReached() {
+        var rules = NodeFile.parse(
+                        "node.yaml", BEGINNING + "gateway: {allow: [203.0.113.0/24], deny: [203.0.113.9/32]}")
+                .options()
+                .gateway();
+        assertThat(rules.allows(IpAddress.parse("203.0.113.8"))).isTrue();
+        assertThat(rules.allows(IpAddress.parse("203.0.113.9"))).isFalse();
+        assertThat(rules.allows(IpAddress.parse("198.51.100.1"))).isFalse();
+        var defaults = NodeFile.parse("node.yaml", BEGINNING).options().gateway();
+        assertThat(defaults.allows(IpAddress.parse("198.51.100.1"))).isTrue();
+        assertThat(defaults.allows(IpAddress.parse("169.254.169.254"))).isFalse();
+    }
+}

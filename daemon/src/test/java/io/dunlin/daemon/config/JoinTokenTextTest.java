@@ -1,0 +1,59 @@
+package io.dunlin.daemon.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.daemon.errors.BadInput;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class JoinTokenTextTest {
+    private static final String TOKEN = "SWMTKN-1-" + "a".repeat(50) + "-" + "s".repeat(25);
+    private static final String OTHER = TOKEN.replace('s', 't');
+
+    @TempDir
+    private Path directory;
+
+    private String read(String text, String charset) throws IOException {
+        return JoinTokenText.read(Files.writeString(directory.resolve("token"), text, Charset.forName(charset)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void findsTheTokenHoweverItWasSaved(String charset) throws IOException {
+        for (String text : List.of(
+                TOKEN,
+                "\r\n  " + TOKEN + " \u00a0\r\n\r\n",
+                "\"" + TOKEN + "\"\n",
+                "TOKEN='" + TOKEN + "'\n",
+                "# before: " + OTHER + "\n" + TOKEN + "\n",
+                "To add a worker to this swarm, run the following command:\n\n    overlay-node swarm join --token "
+                        + TOKEN + " 192.0.2.1:2377\n")) {
+            assertThat(read(text, charset)).isEqualTo(TOKEN);
+            assertThat(read("\uFEFF" + text, charset)).isEqualTo(TOKEN);
+        }
+    }
+
+    @Test
+    void refusesNoneOrSeveralWithoutShowingThem() {
+        assertThatThrownBy(() -> read(TOKEN + "\n" + OTHER, "UTF-8"))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining("2 different join tokens")
+                .hasMessageNotContaining("sss");
+        assertThatThrownBy(() -> read("hunter2", "UTF-8"))
+                .hasMessageContaining("has none")
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void doesNotCutADamagedTokenToFit() throws IOException {
+        assertThat(read(TOKEN + "X", "UTF-8")).isEqualTo(TOKEN + "X");
+    }
+}

@@ -1,0 +1,106 @@
+package io.dunlin.daemon.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Where the files of a node are that its own file names by relative paths. */
+class NamedFilesTest {
+    @TempDir
+    private Path directory;
+
+    private Path etc = Path.of("");
+    private Path home = Path.of("");
+
+    @BeforeEach
+    void makeDirectories() throws IOException {
+        etc = Files.createDirectory(directory.resolve("etc"));
+        home = Files.createDirectory(directory.resolve("home"));
+    }
+
+    private NamedFiles files() {
+        return new NamedFiles("node.yaml", etc, home);
+    }
+
+    @Test
+    void relativePathsBeginAtTheNodesFile() {
+        var files = files();
+        assertThat(files.made("s.sock")).isEqualTo(etc.resolve("s.sock"));
+        assertThat(files.given("keys/a")).isEqualTo(etc.resolve("keys/a"));
+        assertThat(files.kept("pools")).isEqualTo(etc.resolve("pools"));
+        assertThat(files.kept("/var/lib/pools")).isEqualTo(Path.of("/var/lib/pools"));
+        assertThat(files.notes()).isEmpty();
+    }
+
+    @Test
+    void filesInTheWorkingDirectoryAreStillFound() throws IOException {
+        Files.createFile(home.resolve("keys"));
+        Files.createFile(home.resolve("pools"));
+        var files = files();
+
+        assertThat(files.given("keys")).isEqualTo(home.resolve("keys"));
+        assertThat(files.kept("pools")).isEqualTo(home.resolve("pools"));
+        assertThat(files.notes())
+                .containsExactly(
+                        "node.yaml: \"keys\" is " + home.resolve("keys") + ", in the working directory. Move it to "
+                                + etc.resolve("keys") + ": relative paths begin at the node's file",
+                        "node.yaml: \"pools\" is " + home.resolve("pools") + ", in the working directory. Move it to "
+                                + etc.resolve("pools") + ": relative paths begin at the node's file");
+
+        Files.createFile(etc.resolve("keys"));
+        assertThat(files().given("keys")).isEqualTo(etc.resolve("keys"));
+    }
+
+    @Test
+    void theStateThatWasWrittenLastIsTheNodes() throws IOException {
+        Path old = Files.createFile(home.resolve("pools"));
+        Path today = Files.createFile(etc.resolve("pools"));
+
+        Files.setLastModifiedTime(old, FileTime.fromMillis(1000));
+        Files.setLastModifiedTime(today, FileTime.fromMillis(2000));
+        assertThat(files().kept("pools")).isEqualTo(today);
+
+        Files.setLastModifiedTime(old, FileTime.fromMillis(3000));
+        assertThat(files().kept("pools")).isEqualTo(old);
+    }
+
+    @Test
+    void aFileFromAPipeHasTheWorkingDirectory() {
+        Path working = Path.of("").toAbsolutePath();
+        assertThat(NamedFiles.of("/dev/fd/63").made("keys")).isEqualTo(working.resolve("keys"));
+        assertThat(NamedFiles.of("node.yaml").made("keys")).isEqualTo(working.resolve("keys"));
+        assertThat(NamedFiles.of("../node.yaml").made("keys")).isEqualTo(working.resolveSibling("keys"));
+    }
+
+    @Test
+    void aNodesFileFindsAllItsFilesBesideItself() throws IOException {
+        var rights = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+        Files.writeString(Files.createFile(etc.resolve("gossip.keys"), rights), "AAECAwQFBgcICQoLDA0ODw==\n");
+        Files.writeString(Files.createFile(etc.resolve("sa.key"), rights), "ab".repeat(20));
+        Path file = Files.writeString(etc.resolve("node.yaml"), """
+                node: host1
+                dataPath: {address: 192.168.39.1}
+                control: host1.sock
+                gossip: {keyFile: gossip.keys}
+                keys: {ringFile: ring}
+                pools: {stateFile: state/pools}
+                associations:
+                  - {peer: 192.168.39.2, out: {spi: 0x1001, keyFile: sa.key}, in: {spi: 0x80000001, keyFile: ./sa.key}}
+                """);
+
+        NodePlan plan = NodeFile.read(file);
+        plan.associations().wipe();
+
+        assertThat(plan.control()).contains(etc.resolve("host1.sock"));
+        assertThat(plan.node().keys().ringFile()).isEqualTo(etc.resolve("ring"));
+        assertThat(plan.node().pools().stateFile()).isEqualTo(etc.resolve("state/pools"));
+        assertThat(plan.notes()).isEmpty();
+    }
+}

@@ -1,0 +1,75 @@
+package io.dunlin.daemon.config;
+
+import static io.dunlin.daemon.config.NodeFiles.GOOD;
+import static io.dunlin.daemon.config.NodeFiles.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.lb.dns.upstream.UpstreamConfig;
+import io.dunlin.node.NamesConfig;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** How a node's file says what answers for names. */
+class NamesReaderTest {
+    private static NamesConfig names(String mapping) {
+        return NodeFile.parse("node.yaml", GOOD + "names: " + mapping + "\n")
+                .node()
+                .names();
+    }
+
+    @Test
+    void readsHowNamesAreAnswered() {
+        NamesConfig names = names(
+                "{upstream: [192.0.2.53, \"192.0.2.54:5353\", \"[fd00::53]:54\"], timeout: 0.5s, ttl: 1m, namespaceFiles: false}");
+        UpstreamConfig upstream = Objects.requireNonNull(names.upstream());
+        assertThat(upstream.servers())
+                .containsExactly(
+                        new InetSocketAddress("192.0.2.53", 53),
+                        new InetSocketAddress("192.0.2.54", 5353),
+                        new InetSocketAddress("fd00::53", 54));
+        assertThat(upstream.timeout()).isEqualTo(Duration.ofMillis(500));
+        assertThat(names.ttlSeconds()).isEqualTo(60);
+        assertThat(names.namespaceFiles()).isNull();
+        assertThat(names("{ttl: 7s}")).isEqualTo(NamesConfig.DEFAULT.ttlSeconds(7));
+        assertThat(Objects.requireNonNull(names("{upstream: []}").upstream()).servers())
+                .as("nobody is asked")
+                .isEmpty();
+        assertThat(NodeFile.parse("node.yaml", GOOD).node().names()).isEqualTo(NamesConfig.DEFAULT);
+    }
+
+    @Test
+    void takesALinkLocalServerWithItsInterface() {
+        assertThat(NamesReader.server("fe80::53%lo").toString()).matches("/\\[fe80:0:0:0:0:0:0:53%\\d+]:53");
+        assertThat(NamesReader.server("[fe80::53%lo]:54").getPort()).isEqualTo(54);
+    }
+
+    @Test
+    void refusesNamesThatCannotBe() {
+        refused(
+                GOOD + "names: {upstream: [\"fe80::53%nowhere0\"]}\n",
+                "node.yaml:13: names.upstream[0]: \"fe80::53%nowhere0\": this host has no interface nowhere0 (ip address lists those there are)");
+        refused(
+                GOOD + "names: {upstream: [\"192.0.2.53%lo\"]}\n",
+                "node.yaml:13: names.upstream[0]: \"192.0.2.53%lo\": only link-local addresses have an interface, as in fe80::1%eth0");
+        refused(
+                GOOD + "names: {upstream: [dns.example]}\n",
+                "node.yaml:13: names.upstream[0]: not an IP address: \"dns.example\" (like 10.0.0.2 or fd00::2)");
+        refused(
+                GOOD + "names: {upstream: [\"192.0.2.53:0\"]}\n",
+                "node.yaml:13: names.upstream[0]: \"192.0.2.53:0\": port 0: allowed are 1 to 65535");
+        refused(
+                GOOD + "names: {ttl: 1.5s}\n",
+                "node.yaml:13: names: time to live of PT1.5S: allowed are whole seconds, up to a week");
+        refused(
+                GOOD + "names: {ttl: 200h}\n",
+                "node.yaml:13: names: time to live of 720000 s: allowed are 0 to 604800 s");
+        refused(
+                GOOD + "names: {timeout: 1s}\n",
+                "node.yaml:13: names: \"timeout\" is that of \"upstream\": give both (like upstream: [192.0.2.53])");
+        refused(
+                GOOD + "names: {upstream: [192.0.2.53], timeout: 1m}\n",
+                "node.yaml:13: names: upstream timeout PT1M: allowed are 100 ms to 30 s");
+    }
+}

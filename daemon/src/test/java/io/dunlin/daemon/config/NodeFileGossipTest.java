@@ -1,0 +1,102 @@
+package io.dunlin.daemon.config;
+
+import static io.dunlin.daemon.config.NodeFiles.GOOD;
+import static io.dunlin.daemon.config.NodeFiles.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.Profile;
+import io.dunlin.gossip.TableLimits;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.KeysConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How a node's file says that it gossips, and how the keys turn that gossip hands out. */
+class NodeFileGossipTest {
+    private static GossipConfig gossip(String mapping) {
+        var plan = NodeFile.parse("node.yaml", GOOD + "gossip: " + mapping + "\n");
+        return Objects.requireNonNull(plan.node().gossip());
+    }
+
+    private static Path keyFile(Path directory, String content) throws IOException {
+        Path file = Files.writeString(directory.resolve("keys"), content);
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void readsEveryKeyOfGossip(@TempDir Path directory) throws IOException {
+        Path keys = keyFile(directory, "AAECAwQFBgcICQoLDA0ODw==\n");
+
+        GossipConfig gossip = gossip(
+                "{listen: \"192.168.39.1:7000\", advertise: 203.0.113.1, join: [seed.example, \"10.1.1.2:7001\"],"
+                        + " keyFile: " + keys + ", profile: wan, label: production, compression: false}");
+
+        assertThat(gossip.name()).isEqualTo("host1");
+        assertThat(gossip.listen()).isEqualTo(new HostPort("192.168.39.1", 7000));
+        assertThat(gossip.advertise()).isEqualTo(new HostPort("203.0.113.1", 0));
+        assertThat(gossip.seeds()).containsExactly(new HostPort("seed.example", 7946), new HostPort("10.1.1.2", 7001));
+        assertThat(gossip.keyRing()).isNotNull();
+        assertThat(gossip.profile()).isEqualTo(Profile.wan());
+        assertThat(gossip.label()).isEqualTo("production");
+        assertThat(gossip.compression()).isFalse();
+        assertThat(gossip.tables()).isEqualTo(TableLimits.DEFAULT);
+    }
+
+    @Test
+    void gossipListensAtTheDataPathsAddress() {
+        assertThat(gossip("{join: [192.168.39.2]}").listen()).isEqualTo(new HostPort("192.168.39.1", 7946));
+        assertThat(NodeFile.parse("node.yaml", GOOD).node().gossip()).isNull();
+    }
+
+    @Test
+    void refusesGossipThatCannotBe() {
+        refused(
+                GOOD + "gossip: {listen: 0.0.0.0}\n",
+                "node.yaml:13: gossip: it listens on all addresses (0.0.0.0:7946): give the one others reach it by as"
+                        + " \"advertise\" (like advertise: 192.168.39.1)");
+        refused(
+                GOOD + "gossip: {join: [\"10.1.1.2:x\"]}\n",
+                "node.yaml:13: gossip.join[0]: \"10.1.1.2:x\": the port is no number: allowed is HOST:PORT, as in"
+                        + " 10.0.0.1:7946 or [fd00::1]:7946");
+        refused(
+                GOOD + "gossip: {profile: fast}\n",
+                "node.yaml:13: gossip.profile: \"fast\" is no profile: allowed are lan, wan, local");
+        refused(
+                GOOD + "gossip: {keyFile: /none/keys}\n",
+                "node.yaml:13: gossip.keyFile: key file /none/keys does not exist: head -c 32 /dev/urandom | base64 makes a key");
+        refused(
+                GOOD + "gossip: {seeds: []}\n",
+                "node.yaml:13: unknown key \"gossip.seeds\": allowed here: listen, advertise, join, keyFile, profile, label,"
+                        + " compression");
+    }
+
+    @Test
+    void readsHowKeysTurn(@TempDir Path directory) throws IOException {
+        Path ring = keyFile(directory, "AAAAAAAAAAAAAAAAAAAAAA==\n");
+        String gossip = GOOD + "gossip: {join: [192.168.39.2], keyFile: " + ring + "}\n";
+        var keys = NodeFile.parse("node.yaml", gossip + "keys: {every: 1h30m, ringFile: /var/lib/dunlin/ring}\n")
+                .node()
+                .keys();
+        assertThat(keys)
+                .isEqualTo(KeysConfig.DEFAULT.every(Duration.ofMinutes(90)).ringFile(Path.of("/var/lib/dunlin/ring")));
+        assertThat(NodeFile.parse("node.yaml", gossip).node().keys()).isEqualTo(KeysConfig.DEFAULT);
+        assertThatThrownBy(() -> NodeFile.parse("node.yaml", gossip + "keys: {every: daily}\n"))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining("\"daily\" is no time: allowed are hours, minutes and seconds like 12h or 1h30m");
+        assertThatThrownBy(() -> NodeFile.parse("node.yaml", gossip + "keys: {every: 5s}\n"))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining("interval PT5S is not longer than the grace time PT30S");
+        assertThatThrownBy(() -> NodeFile.parse("node.yaml", GOOD + "keys: {every: 12h}\n"))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining("keys turn among nodes whose gossip is encrypted");
+    }
+}

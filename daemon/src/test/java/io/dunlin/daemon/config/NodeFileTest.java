@@ -1,0 +1,296 @@
+package io.dunlin.daemon.config;
+
+import static io.dunlin.daemon.config.NodeFiles.GOOD;
+import static io.dunlin.daemon.config.NodeFiles.SHORT;
+import static io.dunlin.daemon.config.NodeFiles.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.MacAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a node's file may say; each mistake has its one line. */
+class NodeFileTest {
+    @Test
+    void readsEveryKey() {
+        var plan = NodeFile.parse("node.yaml", GOOD);
+
+        assertThat(plan.node())
+                .isEqualTo(NodeConfig.named("host1").dataPath("192.168.39.1").underlayMtu(1500));
+        assertThat(plan.control()).contains(Path.of("/run/dunlin/host1.sock"));
+        var network = plan.networks().getFirst();
+        assertThat(network.spec().vni()).isEqualTo(new Vni(4096));
+        assertThat(network.spec().subnets()).containsExactly(Cidr.parse("10.0.0.0/24"), Cidr.parse("fd00:a::/64"));
+        assertThat(network.spec().mtu()).isEqualTo(1450);
+        var endpoint = network.endpoints().getFirst().spec();
+        assertThat(endpoint.addresses()).containsExactly(IpAddress.parse("10.0.0.2"), IpAddress.parse("fd00:a::2"));
+        assertThat(endpoint.place()).isEqualTo(new EndpointSpec.Place.NamespacePath(Path.of("/run/netns/web1")));
+        assertThat(endpoint.device()).isEqualTo("eth0");
+        assertThat(endpoint.routes()).containsExactly(Cidr.parse("0.0.0.0/0"));
+        var remote = network.remotes().getFirst().spec();
+        assertThat(remote.vtep()).isEqualTo(IpAddress.parse("192.168.39.2"));
+        assertThat(remote.mac()).isEqualTo(MacAddress.parse("02:42:0a:00:00:03"));
+    }
+
+    @Test
+    void theSmallestFileIsANameAndAnAddress() {
+        var plan = NodeFile.parse("node.yaml", "node: a\ndataPath: {address: 10.1.1.1}\n");
+
+        assertThat(plan.node().port()).isEqualTo(4789);
+        assertThat(plan.networks()).isEmpty();
+        assertThat(plan.control()).isEmpty();
+    }
+
+    @Test
+    void refusesAnUnknownKeyWithItsPlaceAndTheKeysThere() {
+        refused(
+                GOOD.replace("{name: web.1, addresses", "{name: web.1, adresses"),
+                "node.yaml:10: unknown key \"networks[0].endpoints[0].adresses\": did you mean \"addresses\"? allowed here: name,"
+                        + " addresses, namespace, pid, device, routes, gateway, service, weight");
+        refused(
+                GOOD + "swarm: true\n",
+                "node.yaml:13: unknown key \"swarm\": allowed here: node, dataPath, gossip, keys, pools, names,"
+                        + " gateway, control, metrics, ui, docker, associations, networks");
+    }
+
+    @Test
+    void refusesADuplicateKey() {
+        refused(
+                "node: a\nnode: b\n",
+                "node.yaml:2: key \"node\" stands here a second time (the first: line 1): keep one");
+    }
+
+    @Test
+    void refusesABadAddressOrMac() {
+        refused(
+                GOOD.replace("address: 192.168.39.1", "address: host.example"),
+                "node.yaml:2: dataPath.address: not an IP address: \"host.example\" (like 10.0.0.2 or fd00::2)");
+        refused(
+                GOOD.replace("02:42:0a:00:00:03", "02-42-0a-00-00-03"),
+                "node.yaml:12: networks[0].remotes[0].mac: not a MAC address: \"02-42-0a-00-00-03\" (like 02:42:0a:00:00:02)");
+    }
+
+    @Test
+    void refusesABadPortOrVni() {
+        refused(
+                GOOD.replace("port: 4789", "port: 65536"),
+                "node.yaml:2: dataPath.port: node \"host1\": data-path port 65536: allowed are 1 to 65535");
+        refused(
+                GOOD.replace("vni: 4096", "vni: 0"),
+                "node.yaml:6: networks[0].vni: VNI 0 is out of range: allowed are 1 to 16777215");
+    }
+
+    @Test
+    void refusesAMissingKey() {
+        refused("dataPath: {address: 10.1.1.1}\n", "node.yaml:1: \"node\" is missing (like node: host1)");
+        refused("node: a\n", "node.yaml:1: \"dataPath\" is missing (like dataPath: {address: 192.168.39.1})");
+        refused(
+                GOOD.replace(", vtep: 192.168.39.2", ""),
+                "node.yaml:12: networks[0].remotes[0]: \"vtep\" is missing (like vtep: 192.168.39.2)");
+    }
+
+    @Test
+    void refusesAWrongType() {
+        refused(
+                GOOD.replace("port: 4789", "port: \"4789\""),
+                "node.yaml:2: dataPath.port: \"4789\" is text, as it stands in quotes (like port: 4789)");
+        refused(
+                GOOD.replace("mtu: 1450", "mtu: big"),
+                "node.yaml:8: networks[0].mtu: \"big\" is not a whole number (like mtu: 1450)");
+        refused("node: [a]\n", "node.yaml:1: node: a list is not a single value (like host1)");
+        refused(
+                GOOD.replace("[10.0.0.3]", "10.0.0.3"),
+                "node.yaml:12: networks[0].remotes[0].addresses: \"10.0.0.3\" is not a list (like addresses: [10.0.0.3])");
+        refused(
+                "node: a\ndataPath: 10.1.1.1\n",
+                "node.yaml:2: dataPath: \"10.1.1.1\" is not a mapping (like {address: 192.168.39.1})");
+    }
+
+    @Test
+    void refusesAnUnknownKindOfSocket() {
+        refused(
+                GOOD.replace("socket: auto", "socket: fast"),
+                "node.yaml:2: dataPath.socket: \"fast\" is no kind of socket: allowed are auto, linux, portable");
+    }
+
+    @Test
+    void readsHowTheDataPathRuns() {
+        var plan = NodeFile.parse(
+                "node.yaml", "node: a\ndataPath: {address: 10.1.1.1, workers: 3, offloads: false, maxFlows: 2048}\n");
+        assertThat(plan.node())
+                .isEqualTo(NodeConfig.named("a")
+                        .dataPath("10.1.1.1")
+                        .workers(3)
+                        .offloads(false)
+                        .maxFlows(2048));
+        var silent = NodeFile.parse("node.yaml", "node: a\ndataPath: {address: 10.1.1.1}\n");
+        assertThat(silent.node().workers()).as("what suits the machine").isZero();
+        assertThat(silent.node().offloads()).isTrue();
+        assertThat(silent.node().maxFlows()).isEqualTo(1 << 20);
+    }
+
+    @Test
+    void refusesImpossibleWorkersOffloadsAndFlows() {
+        refused(
+                "node: a\ndataPath: {address: 10.1.1.1, workers: 65}\n",
+                "node.yaml:2: dataPath.workers: node \"a\": 65 workers: allowed are 1 to 64, or 0 for as many as suit the machine");
+        refused(
+                "node: a\ndataPath: {address: 10.1.1.1, offloads: some}\n",
+                "node.yaml:2: dataPath.offloads: \"some\": allowed are true and false");
+        refused(
+                "node: a\ndataPath: {address: 10.1.1.1, maxFlows: 1000}\n",
+                "node.yaml:2: dataPath.maxFlows: node \"a\": 1000 flows of services: allowed are 1024 to 16777216");
+    }
+
+    @Test
+    void refusesWhatIsNoNodesFile() {
+        refused("", "node.yaml is empty: a node's file begins with \"node: NAME\" (overlay-node run --help shows one)");
+        refused(
+                "# nothing\n",
+                "node.yaml is empty: a node's file begins with \"node: NAME\" (overlay-node run --help shows one)");
+        refused(
+                "- a\n",
+                "node.yaml:1: a list is not a node's file, which begins with \"node: NAME\" (overlay-node run --help shows one)");
+        refused("node: a\n---\nnode: b\n", "node.yaml:3: a second document begins here: one file describes one node");
+    }
+
+    @Test
+    void showsABlankThatIsNone() {
+        refused(
+                "node:\u00a0host1\n",
+                "node.yaml:1: \"node:<U+00A0>host1\" is not a node's file, which begins with \"node: NAME\" (overlay-node run --help"
+                        + " shows one)");
+    }
+
+    @Test
+    void refusesAliasesWhichMakeMuchOutOfLittle() {
+        refused("node: &a b\ndataPath: *a\n", "node.yaml:2: aliases (*) are not taken: write the value out");
+    }
+
+    @Test
+    void refusesMalformedYamlInOneLine() {
+        assertThatThrownBy(() -> NodeFile.parse("node.yaml", "node: [a\n"))
+                .isInstanceOf(BadInput.class)
+                .message()
+                .startsWith("node.yaml:2: not YAML: ")
+                .doesNotContain("\n");
+        assertThatThrownBy(() -> NodeFile.parse("node.yaml", "node: a\u0000b\n"))
+                .isInstanceOf(BadInput.class)
+                .message()
+                .startsWith("node.yaml")
+                .doesNotContain("\n");
+    }
+
+    @Test
+    void refusesAFileThatIsTooDeep() {
+        assertThatThrownBy(() -> NodeFile.parse("node.yaml", "node: " + "[".repeat(10_000)))
+                .isInstanceOf(BadInput.class)
+                .message()
+                .isEqualTo("node.yaml:1: nested deeper than 16 levels");
+    }
+
+    @Test
+    void readsAFileAsLargeAsItMayBe() {
+        String largest = GOOD + "#".repeat(YamlReader.MAX_BYTES - GOOD.length());
+        assertThat(NodeFile.parse("node.yaml", largest).node().name()).isEqualTo("host1");
+    }
+
+    /** Each number's place in the text was once counted from the beginning: that took minutes. */
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aLongListOfNumbersTakesNoLongerThanItsLength() {
+        assertThatThrownBy(() -> NodeFile.parse("node.yaml", SHORT + "many: [" + "01, ".repeat(400_000) + "]\n"))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining("unknown key \"many\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void readsAFileAsEditorsSaveIt(String charset, @TempDir Path directory) throws IOException {
+        String text = GOOD.replace("\n", "\r\n") + "# Büro\r\n";
+        Path marked = Files.writeString(directory.resolve("marked.yaml"), "\uFEFF" + text, Charset.forName(charset));
+        Path plain = Files.writeString(directory.resolve("plain.yaml"), text, Charset.forName(charset));
+
+        NodePlan expected = NodeFile.parse("node.yaml", GOOD);
+        for (Path file : List.of(marked, plain)) {
+            NodePlan plan = NodeFile.read(file);
+            assertThat(plan.node()).isEqualTo(expected.node());
+            assertThat(plan.networks().getFirst().spec())
+                    .isEqualTo(expected.networks().getFirst().spec());
+        }
+    }
+
+    @Test
+    void aBadNameOfANodeIsToldInItsOwnLine() {
+        refused(
+                "node: \"host 1\"\n\n\ndataPath: {address: 192.168.39.1}\n",
+                "node.yaml:1: node: node name \"host 1\": allowed are 1 to 63 letters, digits, dots, underscores and hyphens, a letter"
+                        + " or digit first, and something between dots and behind them");
+    }
+
+    @Test
+    void aBadValueIsToldInItsOwnLine() {
+        refused(
+                GOOD.replace("mtu: 1450", "mtu: 100"),
+                "node.yaml:8: networks[0].mtu: network \"backend\": MTU 100: allowed are 576 to 65535 (1280 with IPv6), or 0 for what"
+                        + " the underlay leaves");
+        refused(
+                SHORT + """
+                        networks:
+                          - vni: 4096
+                            subnets: [10.0.0.0/24]
+                            name: "back end"
+                        """,
+                "node.yaml:6: networks[0].name: network name \"back end\": allowed are 1 to 63 letters, digits, dots, underscores and"
+                        + " hyphens, a letter or digit first, and something between dots and behind them");
+    }
+
+    @Test
+    void aNumberMayBeginWithAZeroButNotWithAQuote() {
+        var plan = NodeFile.parse("node.yaml", "# é 𝄞\n" + GOOD.replace("port: 4789", "port: 04790"));
+        assertThat(plan.node().port()).isEqualTo(4790);
+        assertThat(NodeFile.parse("node.yaml", GOOD.replace("port: 4789", "port: 0123"))
+                        .node()
+                        .port())
+                .isEqualTo(123);
+        refused(
+                GOOD.replace("port: 4789", "port: \"04789\""),
+                "node.yaml:2: dataPath.port: \"04789\" is text, as it stands in quotes (like port: 4789)");
+    }
+
+    @Test
+    void refusesAFileThatIsNotThereOrTooLargeOrNotText(@TempDir Path directory) throws IOException {
+        Path absent = directory.resolve("absent.yaml");
+        assertThatThrownBy(() -> NodeFile.read(absent))
+                .isInstanceOf(BadInput.class)
+                .hasMessage(absent + ": no such file (overlay-node run --help shows one to start from)");
+        Path large = Files.write(directory.resolve("large.yaml"), new byte[YamlReader.MAX_BYTES + 1]);
+        assertThatThrownBy(() -> NodeFile.read(large))
+                .isInstanceOf(BadInput.class)
+                .hasMessage(large + " is larger than the 4194304 bytes a node's file may have");
+        Path latin =
+                Files.writeString(directory.resolve("latin.yaml"), SHORT + "# Büro\n", StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(() -> NodeFile.read(latin))
+                .isInstanceOf(BadInput.class)
+                .hasMessage(latin + ":3: this is not UTF-8 text: save the file as UTF-8");
+        assertThatThrownBy(() -> NodeFile.read(directory))
+                .isInstanceOf(BadInput.class)
+                .hasMessage(directory + " is a directory: --config takes a node's file");
+    }
+}

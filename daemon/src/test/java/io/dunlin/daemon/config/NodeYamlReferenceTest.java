@@ -1,0 +1,92 @@
+package io.dunlin.daemon.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.dunlin.daemon.errors.BadInput;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The reference of a node's file against the reader: neither knows a key that the other does not. */
+class NodeYamlReferenceTest {
+    private static final String UNKNOWN = "nobody-knows-this-key";
+
+    @TempDir
+    Path directory;
+
+    private String reference;
+
+    @BeforeEach
+    void makeTheKeyFilesItNames() throws IOException {
+        reference = NodeFile.reference();
+        String key = "ab".repeat(20);
+        for (var file : Map.of("keys", "AAECAwQFBgcICQoLDA0ODw==", "out.key", key, "in.key", key)
+                .entrySet()) {
+            Path path = Files.writeString(directory.resolve(file.getKey()), file.getValue());
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
+            assertThat(reference).contains("/etc/dunlin/" + file.getKey());
+            reference = reference.replace("/etc/dunlin/" + file.getKey(), path.toString());
+        }
+    }
+
+    @Test
+    void theReaderTakesTheWholeReference() {
+        var plan = NodeFile.parse("node.yaml", reference);
+
+        assertThat(plan.node().name()).isEqualTo("host1");
+        assertThat(plan.networks().getFirst().endpoints()).hasSize(2);
+        plan.associations().wipe();
+    }
+
+    @Test
+    void everyKeyThatTheReaderKnowsStandsInTheReference() throws IOException {
+        JsonNode document = new YAMLMapper().readTree(reference);
+        var written = new TreeMap<String, Set<String>>();
+        var known = new TreeMap<String, Set<String>>();
+        compare(document, document, "", written, known);
+
+        assertThat(written).containsKeys("", "dataPath.", "associations.out.", "networks.endpoints.");
+        assertThat(written).isEqualTo(known);
+    }
+
+    /** Collects by mapping, without the places in lists, which keys are written there, and which the reader allows there. */
+    private static void compare(
+            JsonNode document,
+            JsonNode part,
+            String path,
+            Map<String, Set<String>> written,
+            Map<String, Set<String>> known) {
+        if (part instanceof ObjectNode mapping) {
+            List<String> keys = mapping.propertyStream().map(Map.Entry::getKey).toList();
+            written.computeIfAbsent(path, _ -> new TreeSet<>()).addAll(keys);
+            mapping.put(UNKNOWN, 1);
+            known.computeIfAbsent(path, _ -> new TreeSet<>()).addAll(allowed(document));
+            mapping.remove(UNKNOWN);
+            keys.forEach(key -> compare(document, mapping.path(key), path + key + ".", written, known));
+        } else {
+            part.forEach(item -> compare(document, item, path, written, known));
+        }
+    }
+
+    /** What the reader says is allowed where the unknown key stands. JSON is YAML too. */
+    private static List<String> allowed(JsonNode document) {
+        var refusal = catchThrowableOfType(BadInput.class, () -> NodeFile.parse("node.yaml", document.toString()));
+        assertThat(refusal).hasMessageContaining(UNKNOWN);
+        String message = String.valueOf(refusal.getMessage());
+        return List.of(message.substring(message.indexOf("allowed here: ") + "allowed here: ".length())
+                .split(", "));
+    }
+}

@@ -1,0 +1,242 @@
+package io.dunlin.daemon.desired;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.daemon.config.NodeFile;
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.desired.Difference.Item;
+import io.dunlin.daemon.desired.Difference.Kind;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.overlay.OfferedService;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What a file and commands want of a node, and what sets two such states apart. */
+class WantedTest {
+    private static final String TWO_NETWORKS = """
+            networks:
+              - name: backend
+                subnets: [10.1.0.0/24]
+                endpoints:
+                  - {name: web.1, addresses: [10.1.0.2], device: a}
+                  - {name: web.2, device: b}
+                remotes: [{name: kernel, addresses: [10.1.0.9], vtep: 192.168.39.4}]
+                services: [{name: web}]
+              - {name: front, vni: 7}
+            """;
+
+    private static final Item BACKEND = new Item(Kind.NETWORK, "backend", "backend");
+    private static final Item FRONT = new Item(Kind.NETWORK, "front", "front");
+
+    private static NodePlan file(String networks) {
+        return NodeFile.parse("node.yaml", "node: host1\ndataPath: {address: 192.168.39.1}\n" + networks);
+    }
+
+    private static Item endpoint(String name) {
+        return new Item(Kind.ENDPOINT, "backend", name);
+    }
+
+    private static Difference reloaded(Wanted before, String networks) {
+        return Difference.between(
+                before.networks(), before.reload(file(networks)).networks());
+    }
+
+    private final Wanted wanted = new Wanted(file(TWO_NETWORKS));
+
+    @Test
+    void aFileWrittenOtherwiseThatSaysTheSameChangesNothing() {
+        String sameInOtherWords =
+                "# a comment\n" + TWO_NETWORKS.replace("{name: web.1, addresses: [10.1.0.2], device: a}", """
+                        name: web.1
+                                device: a
+                                addresses: ["10.1.0.2"]""");
+        assertThat(reloaded(wanted, sameInOtherWords).isNothing()).isTrue();
+    }
+
+    @Test
+    void onlyWhatTheFileSaysOtherwiseIsTouched() {
+        Difference difference = reloaded(
+                wanted,
+                TWO_NETWORKS
+                        .replace("web.2, device: b", "web.3, device: b")
+                        .replace("vtep: 192.168.39.4", "vtep: 192.168.39.5")
+                        .replace("services: [{name: web}]", "services: [{name: web}, {name: api}]"));
+        assertThat(difference.removed()).containsExactly(endpoint("web.2"));
+        assertThat(difference.added()).containsExactly(endpoint("web.3"), new Item(Kind.SERVICE, "backend", "api"));
+        assertThat(difference.changed()).containsExactly(new Item(Kind.REMOTE, "backend", "kernel"));
+    }
+
+    @Test
+    void aNetworkThatChangesTakesAlongWhatIsInIt() {
+        Difference difference = reloaded(wanted, TWO_NETWORKS.replace("10.1.0.0/24", "10.1.0.0/25"));
+        assertThat(difference.changed())
+                .containsExactly(
+                        BACKEND,
+                        new Item(Kind.REMOTE, "backend", "kernel"),
+                        endpoint("web.1"),
+                        endpoint("web.2"),
+                        new Item(Kind.SERVICE, "backend", "web"));
+        assertThat(difference.removed()).isEmpty();
+        assertThat(difference.added()).isEmpty();
+    }
+
+    @Test
+    void whatCommandsMadeStaysWhateverTheFileSays() {
+        Wanted withCommands = wanted.create(NetworkSpec.named("lab"))
+                .attach("lab", EndpointSpec.named("probe").device("c"))
+                .attach("backend", EndpointSpec.named("db").device("d"))
+                .offer("backend", ServiceSpec.named("api"), List.of(PublishedPort.tcp(8080, 80)));
+        assertThat(reloaded(withCommands, TWO_NETWORKS).isNothing()).isTrue();
+
+        Difference difference = reloaded(withCommands, "networks: []");
+        assertThat(difference.removed())
+                .containsExactly(
+                        new Item(Kind.REMOTE, "backend", "kernel"),
+                        endpoint("web.1"),
+                        endpoint("web.2"),
+                        new Item(Kind.SERVICE, "backend", "web"),
+                        FRONT);
+        assertThat(difference.added()).isEmpty();
+        assertThat(difference.changed()).isEmpty();
+    }
+
+    @Test
+    void whatTheFileNamesTooIsTheFilesFromThenOn() {
+        EndpointSpec db = EndpointSpec.named("db").device("d");
+        Wanted withCommand = wanted.attach("backend", db);
+        String inFile = TWO_NETWORKS.replace("endpoints:\n", "endpoints:\n      - {name: db, device: d}\n");
+        assertThat(reloaded(withCommand, inFile).isNothing()).isTrue();
+        assertThat(reloaded(withCommand.reload(file(inFile)), TWO_NETWORKS).removed())
+                .containsExactly(endpoint("db"));
+    }
+
+    @Test
+    void whatACommandTookAwayIsBackWithTheNextReload() {
+        Wanted without = wanted.detach("backend", "WEB.1").withdraw("backend", "web");
+        assertThat(reloaded(without, TWO_NETWORKS).added())
+                .containsExactly(endpoint("web.1"), new Item(Kind.SERVICE, "backend", "web"));
+    }
+
+    @Test
+    void otherPortsLeaveTheServiceAsItIs() {
+        String published = TWO_NETWORKS.replace("{name: web}", "{name: web, publish: [\"8088:80\"]}");
+        var port = new Item(Kind.PORT, "backend", "8088/tcp");
+        assertThat(reloaded(wanted, published).added()).containsExactly(port);
+        Wanted before = wanted.reload(file(published));
+        assertThat(reloaded(before, published.replace("8088:80", "8088:81")).changed())
+                .containsExactly(port);
+        assertThat(Difference.between(
+                                before.networks(),
+                                before.withdraw("backend", "web").networks())
+                        .removed())
+                .containsExactly(new Item(Kind.SERVICE, "backend", "web"), port);
+        refuses(
+                () -> before.offer("front", ServiceSpec.named("api"), List.of(PublishedPort.tcp(8088, 80))),
+                "port 8088/tcp of service \"api\" is already in use by service \"web\": give it another");
+        refuses(
+                () -> before.offer("front", ServiceSpec.named("api"), PublishedPort.parse("80")),
+                "service \"api\" publishes 80/tcp without saying at which port of the host: write 8080:80 (managers of a"
+                        + " swarm choose one)");
+    }
+
+    private static Map<String, List<OfferedService>> swarm(String service, PublishedPort... ports) {
+        return Map.of("ops", List.of(new OfferedService(ServiceSpec.named(service), List.of(ports))));
+    }
+
+    @Test
+    void aNodeTakesPartInNetworksWhoseServicesItsSwarmPublishes() {
+        var ops = new Item(Kind.NETWORK, "ops", "ops");
+        var port = new Item(Kind.PORT, "ops", "8080/tcp");
+        assertThat(wanted.ofSwarm(swarm("api")).network("ops")).isEmpty();
+        Wanted published = wanted.ofSwarm(swarm("api", PublishedPort.tcp(8080, 80)));
+        assertThat(Difference.between(wanted.networks(), published.networks()).added())
+                .containsExactly(ops, new Item(Kind.SERVICE, "ops", "api"), port);
+        assertThat(reloaded(published, TWO_NETWORKS).isNothing()).isTrue();
+        assertThat(published.ofSwarm(swarm("api")).network("ops")).isEmpty();
+        assertThat(published.withoutSwarm().network("ops")).isEmpty();
+        Wanted staying = published.staying("ops").ofSwarm(swarm("api"));
+        assertThat(staying.published("ops", "api")).isEmpty();
+        assertThat(staying.offers("ops", "api")).isTrue();
+
+        Wanted used = published.attach("ops", EndpointSpec.named("probe").device("c"));
+        Wanted unpublished = used.ofSwarm(swarm("api"));
+        assertThat(unpublished.network("ops")).as("for its endpoint").isPresent();
+        assertThat(unpublished.detach("ops", "probe").release("ops").network("ops"))
+                .isEmpty();
+        Wanted left = used.detach("ops", "probe").release("ops");
+        assertThat(left.network("ops")).as("for its port").isPresent();
+        assertThat(left.ofSwarm(Map.of()).network("ops")).isEmpty();
+    }
+
+    @Test
+    void aPortOfTheSwarmTakesThePlaceOfTheFiles() {
+        Wanted before = wanted.reload(file(TWO_NETWORKS.replace("{name: web}", "{name: web, publish: [\"8080:80\"]}")));
+        Wanted after = before.ofSwarm(swarm("api", PublishedPort.tcp(8080, 80)));
+        assertThat(after.published("backend", "web")).isEmpty();
+        assertThat(after.published("ops", "api")).containsExactly(PublishedPort.tcp(8080, 80));
+    }
+
+    @Test
+    void commandsAreCheckedAsTheFileIs() {
+        refuses(
+                () -> wanted.attach("backend", EndpointSpec.named("Web.1").device("c")),
+                "endpoint \"Web.1\" is there already in network \"backend\" (\"web.1\", node.yaml:7: networks[0].endpoints[0])"
+                        + ": give each its own name, not one that differs in upper and lower case alone");
+        refuses(
+                () -> wanted.attach("backend", EndpointSpec.named("db").device("a")),
+                "device a in the node's own namespace is taken by endpoint \"web.1\": give one of them another \"device\"");
+        refuses(
+                () -> wanted.attach("back", EndpointSpec.named("db")),
+                "node \"host1\" is not part of network \"back\": it is of [backend, front]");
+        refuses(
+                () -> wanted.create(NetworkSpec.named("lab").vni(7)),
+                "VNI 7 of network \"lab\" is taken by network \"front\": give each network its own");
+        refuses(
+                () -> wanted.remove("backend"),
+                "network \"backend\" has endpoints here: web.1, web.2 (overlay-node endpoint detach takes them away)");
+        refuses(
+                () -> wanted.detach("front", "web.1"),
+                "network \"front\" has no endpoint \"web.1\" on this node: it has []");
+        assertThat(wanted.remove("front").network("front")).isEmpty();
+    }
+
+    @Test
+    void aFileThatDoesNotGoWithWhatCommandsMadeIsRefused() {
+        Wanted withCommand =
+                wanted.attach("backend", EndpointSpec.named("db").device("d").address("10.1.0.200"));
+        refuses(
+                () -> withCommand.reload(file(TWO_NETWORKS.replace("10.1.0.0/24", "10.1.0.0/25"))),
+                "made by a command: address 10.1.0.200 is outside the subnets [10.1.0.0/25] of network \"backend\""
+                        + " (overlay-node endpoint detach, network rm and service rm take away what commands made)");
+    }
+
+    @Test
+    void anotherNodesFileIsRefused() {
+        var other = NodeFile.parse("node.yaml", "node: host2\ndataPath: {address: 192.168.39.1}\n");
+        refuses(
+                () -> wanted.reload(other),
+                "node.yaml:1: node \"host2\" is another one than \"host1\", which runs: give that name back, or stop the"
+                        + " node and start it anew");
+    }
+
+    @Test
+    void whatOnlyARestartBringsIsNamedByItsKey() {
+        var file = NodeFile.parse("node.yaml", """
+                dataPath: {mtu: 1400, address: 192.168.39.1}
+                node: host1
+                gossip: {join: [192.168.39.2, 192.168.39.3]}
+                """);
+        assertThat(wanted.needsRestart(file)).isEqualTo(List.of("dataPath.mtu", "gossip.join"));
+        assertThat(new Wanted(file).needsRestart(file)).isEmpty();
+    }
+
+    private static void refuses(Runnable step, String message) {
+        assertThatThrownBy(step::run).isInstanceOf(BadInput.class).hasMessage(message);
+    }
+}

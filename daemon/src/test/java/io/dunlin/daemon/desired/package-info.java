@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.daemon.desired;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,154 @@
+package io.dunlin.daemon.forward;
+
+import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.Profile;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A node comes into a cluster for one command, on loopback addresses. */
+class TemporaryNodeTest {
+    /** Another one than usual: the cluster has to tell it. */
+    private static final int DATA_PATH_PORT = 14_789;
+
+    private static final String THERE = "127.0.72.1";
+    private static final String HERE = "127.0.72.2";
+    private static final TemporaryNode.Readiness READINESS = node ->
+            await(() -> node.waitsFor().toString(), () -> node.waitsFor().isEmpty());
+
+    private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+    private @Nullable OverlayNode cluster;
+
+    private static KeyRing keys(int of) {
+        var key = new byte[32];
+        key[0] = (byte) of;
+        return KeyRing.of(key);
+    }
+
+    private static GossipConfig gossip(String name, String address, int key) {
+        return GossipConfig.named(name).listen(address).profile(Profile.local()).encrypted(keys(key));
+    }
+
+    /** Starts the cluster, with a workload that says everything back. */
+    private OverlayNode start(NetworkSpec... networks) throws IOException {
+        OverlayNode started = OverlayNode.start(NodeConfig.named("host1")
+                .dataPath(THERE)
+                .port(DATA_PATH_PORT)
+                .underlayMtu(1500)
+                .gossip(gossip("host1", THERE, 1)));
+        cluster = started;
+        for (NetworkSpec network : networks) {
+            ServerSocket web = started.network(network)
+                    .attach(EndpointSpec.named("web").sockets())
+                    .serverSocketFactory()
+                    .createServerSocket(80);
+            Thread.ofVirtual().start(() -> {
+                try (Socket accepted = web.accept()) {
+                    accepted.getInputStream().transferTo(accepted.getOutputStream());
+                } catch (IOException e) {
+                    // the test is over
+                }
+            });
+        }
+        return started;
+    }
+
+    @AfterEach
+    void end() throws IOException {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    private TemporaryNode join(int key, @Nullable String network) throws IOException, InterruptedException {
+        return TemporaryNode.join(gossip("laptop", HERE, key).join(THERE), network, READINESS, lines::add);
+    }
+
+    private static String echo(HostPort at) throws IOException {
+        try (var socket = new Socket(at.host(), at.port())) {
+            socket.getOutputStream().write("there and back".getBytes(UTF_8));
+            socket.shutdownOutput();
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+
+    @Test
+    void leadsIntoAnEncryptedNetworkAndLeavesNothingBehind() throws Exception {
+        OverlayNode there =
+                start(NetworkSpec.named("backend").subnet("10.0.0.0/24").encrypted());
+        try (TemporaryNode laptop = join(1, null)) {
+            assertThat(laptop.welcome()).startsWith("joined the cluster as node laptop, with 10.0.0.");
+            Thread.ofVirtual().start(() -> {
+                try {
+                    laptop.forward("0", "web:80", false, (at, network) -> lines.add(at + " " + network), lines::add);
+                } catch (IOException e) {
+                    lines.add("failed");
+                }
+            });
+            String[] begun = lines.take().split(" ", -1);
+            assertThat(begun[1]).isEqualTo("backend");
+            assertThat(echo(HostPort.parse(begun[0], 0))).isEqualTo("there and back");
+            assertThat(there.peers().all()).extracting(PeerStatus::name).contains("laptop");
+        }
+        await(() -> there.peers().all().toString(), () -> there.peers().all().isEmpty()); // one that fails stays
+        await(
+                () -> there.pools().networks().toString(),
+                () -> there.pools().networks().getFirst().usage().getFirst().inQuarantine() == 1);
+    }
+
+    @Test
+    void waitsForAMemberThatIsNotThereYet() throws Exception {
+        var joined = new CompletableFuture<TemporaryNode>();
+        Thread.ofVirtual().start(() -> {
+            try {
+                joined.complete(join(1, null));
+            } catch (IOException | RuntimeException | InterruptedException e) {
+                joined.completeExceptionally(e);
+            }
+        });
+        assertThat(lines.take())
+                .isEqualTo("waits for a member to answer: " + THERE + ":7946: cannot connect: Connection refused");
+        start(NetworkSpec.named("backend"));
+        joined.get().close();
+    }
+
+    @Test
+    void refusesWhatCannotBe() throws Exception {
+        start(NetworkSpec.named("backend"), NetworkSpec.named("frontend"));
+        assertThatThrownBy(() -> join(2, "backend"))
+                .isInstanceOf(BadInput.class)
+                .hasMessageStartingWith("the member at " + THERE + ":7946 does not take this node");
+        assertThatThrownBy(() -> join(1, null))
+                .isInstanceOf(BadInput.class)
+                .hasMessage("the cluster has several networks, choose one with --network: backend, frontend");
+        assertThatThrownBy(() -> join(1, "back"))
+                .isInstanceOf(BadInput.class)
+                .hasMessage("the cluster has no network \"back\": there are backend, frontend");
+        try (var _ = new DatagramSocket(new InetSocketAddress(HERE, DATA_PATH_PORT))) {
+            assertThatThrownBy(() -> join(1, "backend"))
+                    .isInstanceOf(BadInput.class)
+                    .hasMessageStartingWith("the cluster's data path needs UDP port " + DATA_PATH_PORT + " of " + HERE);
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.daemon.forward;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,223 @@
+package io.dunlin.daemon.handlers;
+
+import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A port of the host leads to a workload for as long as somebody wants it to. */
+class ForwardTest extends NodeUnderControl {
+    private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+    private Endpoint endpoint;
+
+    @BeforeEach
+    void workload() throws IOException {
+        try (var client = ControlClient.connect(path)) {
+            var _ = client.createNetwork(NetworkSpec.named("backend").subnet("10.0.0.0/24"), () -> {});
+        }
+        endpoint = node.networks().getFirst().attach(EndpointSpec.named("web").sockets());
+        ServerSocket listening = endpoint.serverSocketFactory().createServerSocket(80);
+        Thread.ofVirtual().start(() -> {
+            try (Socket accepted = listening.accept()) {
+                accepted.getInputStream().transferTo(accepted.getOutputStream());
+            } catch (IOException e) {
+                // the test is over
+            }
+        });
+    }
+
+    /** Returns the port that leads to a target. */
+    private int forward(ControlClient client, @Nullable String target) throws InterruptedException {
+        Thread.ofVirtual().start(() -> {
+            try {
+                client.forward(
+                        null, "0", target, false, (address, network) -> lines.add(address + " " + network), lines::add);
+            } catch (IOException e) {
+                lines.add("ended");
+            }
+        });
+        String first = lines.take();
+        assertThat(first).startsWith("127.0.0.1:").endsWith(" backend");
+        return Integer.parseInt(first.substring(first.indexOf(':') + 1, first.indexOf(' ')));
+    }
+
+    private static Socket dial(int port) throws IOException {
+        return new Socket(InetAddress.getLoopbackAddress(), port);
+    }
+
+    @Test
+    void leadsToTheWorkloadAndBack() throws Exception {
+        try (var client = ControlClient.connect(path)) {
+            try (Socket socket = dial(forward(client, "web:80"))) {
+                socket.getOutputStream().write("there and back".getBytes(UTF_8));
+                socket.shutdownOutput();
+                assertThat(socket.getInputStream().readAllBytes())
+                        .asString(UTF_8)
+                        .isEqualTo("there and back");
+            }
+            assertThat(ask("{\"ask\":\"endpoints\"}\n")).contains("forward-1");
+        }
+        await(
+                () -> "it ends with who asked for it",
+                () -> !ask("{\"ask\":\"endpoints\"}\n").contains("forward-1"));
+    }
+
+    @Test
+    void saysWhatDoesNotGetThrough() throws Exception {
+        try (var client = ControlClient.connect(path);
+                var other = ControlClient.connect(path)) {
+            assertThat(forward(other, "web:80")).as("one beside it").isPositive();
+            try (Socket socket = dial(forward(client, "nowhere:80"))) {
+                assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            }
+            assertThat(lines.take()).startsWith("nowhere:80: nowhere: no network of this endpoint knows that name");
+        }
+    }
+
+    @Test
+    void goesWhereASocksClientWantsTo() throws Exception {
+        try (var client = ControlClient.connect(path)) {
+            var proxy = new InetSocketAddress(InetAddress.getLoopbackAddress(), forward(client, null));
+            try (var socket = new Socket(new Proxy(Proxy.Type.SOCKS, proxy))) {
+                socket.connect(InetSocketAddress.createUnresolved("web", 80));
+                socket.getOutputStream().write("there and back".getBytes(UTF_8));
+                socket.shutdownOutput();
+                assertThat(socket.getInputStream().readAllBytes())
+                        .asString(UTF_8)
+                        .isEqualTo("there and back");
+            }
+            try (var socket = new Socket(new Proxy(Proxy.Type.SOCKS, proxy))) {
+                assertThatThrownBy(() -> socket.connect(InetSocketAddress.createUnresolved("nowhere", 80)))
+                        .hasMessage("SOCKS: Host unreachable");
+            }
+        }
+    }
+
+    /** Client's bytes, and the proxy's, in hexadecimal digits (RFC 1928). */
+    @ParameterizedTest
+    @CsvSource({
+        "04, ''", // SOCKS 4
+        "050102, 05ff", // with a password alone
+        "050100 050200010a0000020050, 0500 05070001000000000000", // BIND
+        "050100 05010002, 0500 05080001000000000000", // an address of no kind
+        "050100 050100030120 0050, 0500 05040001000000000000", // a blank for a name
+        "050100 050100, 0500", // and gone
+    })
+    void refusesOtherSocksClientsInTheirOwnWords(String sent, String answer) throws Exception {
+        HexFormat hex = HexFormat.of();
+        try (var client = ControlClient.connect(path);
+                Socket socket = dial(forward(client, null))) {
+            socket.getOutputStream().write(hex.parseHex(sent.replace(" ", "")));
+            socket.shutdownOutput();
+            assertThat(hex.formatHex(socket.getInputStream().readAllBytes())).isEqualTo(answer.replace(" ", ""));
+            assertThat(lines.take()).contains("client");
+        }
+    }
+
+    @Test
+    void aSocketForTheNodesUserLeadsThereToo() throws Exception {
+        Path socket;
+        try (var client = ControlClient.connect(path)) {
+            Thread.ofVirtual().start(() -> {
+                try {
+                    client.forward(null, null, "web:80", false, (path, _) -> lines.add(path), lines::add);
+                } catch (IOException e) {
+                    lines.add("ended");
+                }
+            });
+            socket = Path.of(lines.take());
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(socket.getParent())))
+                    .isEqualTo("rwx------");
+            try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+                channel.write(UTF_8.encode("there and back"));
+                channel.shutdownOutput();
+                assertThat(everything(channel)).isEqualTo("there and back");
+            }
+        }
+        await(() -> socket + " is left behind", () -> Files.notExists(socket.getParent()));
+    }
+
+    @Test
+    void leadsDatagramsThereAndBack() throws Exception {
+        var server = endpoint.datagramSocket(53);
+        Thread.ofVirtual().start(() -> {
+            try {
+                while (true) {
+                    var question = server.receive(Duration.ofMinutes(1));
+                    server.send(question.toBytes(), question.sender());
+                }
+            } catch (IOException e) {
+                // the test is over
+            }
+        });
+        try (var client = ControlClient.connect(path);
+                var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            Thread.ofVirtual().start(() -> {
+                try {
+                    client.forward(null, "localhost:0", "web:53", true, (address, _) -> lines.add(address), lines::add);
+                } catch (IOException e) {
+                    lines.add("ended");
+                }
+            });
+            HostPort port = HostPort.parse(lines.take(), 0);
+            byte[] sent = "there and back".getBytes(UTF_8);
+            socket.send(new DatagramPacket(sent, sent.length, port.address()));
+            var answer = new DatagramPacket(new byte[100], 100);
+            socket.receive(answer);
+            assertThat(new String(answer.getData(), 0, answer.getLength(), UTF_8))
+                    .isEqualTo("there and back");
+        }
+    }
+
+    @Test
+    void refusesWhatCannotBe() throws Exception {
+        int taken;
+        try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            taken = other.getLocalPort();
+            refuses(String.valueOf(taken), "web:80", "\"listen\" \"127.0.0.1:" + taken + "\": Address already in use");
+        }
+        refuses("nowhere.invalid:0", "web:80", "\"listen\" \"nowhere.invalid:0\": nobody knows the name");
+        refuses("0", "web", "\"to\" \"web\": the port is missing, as in web:80");
+        refuses("0", "web:many", "\"to\" \"web:many\": the port is no number");
+        refuses("99999", "web:80", "\"listen\" port 99999: allowed are 0 to 65535");
+        assertThat(ask("{\"ask\":\"endpoints\"}\n")).doesNotContain("forward");
+    }
+
+    private void refuses(String listen, String target, String reason) throws IOException {
+        try (var client = ControlClient.connect(path)) {
+            assertThatThrownBy(() -> client.forward(null, listen, target, false, (_, _) -> {}, _ -> {}))
+                    .isInstanceOf(BadInput.class)
+                    .hasMessageStartingWith("the node refused: " + reason);
+        }
+    }
+}

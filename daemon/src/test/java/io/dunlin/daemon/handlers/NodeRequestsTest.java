@@ -1,0 +1,201 @@
+package io.dunlin.daemon.handlers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.ControlServer;
+import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.PoolsReply;
+import io.dunlin.daemon.api.StatsReply;
+import io.dunlin.daemon.api.StatusReply;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.ipsec.OutboundSa;
+import io.dunlin.ipsec.SaKey;
+import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.Spi;
+import io.dunlin.node.ClusterStats;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.RemoteSpec;
+import io.dunlin.node.upkeep.KeptEndpoint;
+import io.dunlin.vxlan.io.Traffic;
+import io.dunlin.vxlan.packet.Counter;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import org.junit.jupiter.api.Test;
+
+/** What a node tells of itself through its control socket: counters, pools, keys and packets. */
+class NodeRequestsTest extends NodeUnderControl {
+    @Test
+    void answersWhatTheNodeCounted() throws IOException {
+        var network = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"));
+        network.attach(EndpointSpec.named("e").address("10.0.0.2").inMemory());
+
+        StatsReply stats;
+        try (var client = ControlClient.connect(path)) {
+            stats = client.stats();
+        }
+
+        assertThat(stats.node()).isEqualTo("n");
+        assertThat(stats.socket()).isEqualTo(node.socketKind());
+        assertThat(stats.networks())
+                .containsExactly(new StatsReply.Network(
+                        "backend",
+                        7,
+                        1450,
+                        List.of("e"),
+                        0,
+                        Traffic.NONE,
+                        List.of(new StatsReply.Workload("e", Traffic.NONE))));
+        assertThat(stats.counters()).containsOnlyKeys(Counter.values());
+        assertThat(stats.cluster()).isNull();
+    }
+
+    @Test
+    void answersHowTheNodeIs() throws IOException {
+        var network = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"));
+        network.attach(EndpointSpec.named("e").address("10.0.0.2").inMemory());
+        network.remote(RemoteSpec.named("far").address("10.0.0.3").vtep("127.0.0.9"));
+        EndpointSpec late = EndpointSpec.named("late").namespace("/run/netns/dunlin-none");
+        var kept = new KeptEndpoint(late, () -> () -> {}, _ -> {});
+        upkeep.keep(kept, "endpoint late of backend").settled().join();
+
+        StatusReply status;
+        try (var client = ControlClient.connect(path)) {
+            status = client.status();
+        }
+
+        assertThat(status.node()).isEqualTo("n");
+        assertThat(status.peers()).isEmpty();
+        assertThat(status.waiting())
+                .containsExactly(new StatusReply.Waiting(
+                        "endpoint late of backend",
+                        "namespace /run/netns/dunlin-none does not exist: ip netns add dunlin-none makes one"));
+        assertThat(status.networks())
+                .containsExactly(new StatusReply.Network(
+                        "backend",
+                        7,
+                        List.of("10.0.0.0/24"),
+                        1450,
+                        false,
+                        false,
+                        List.of(
+                                new StatusReply.Place("e", "n", List.of("10.0.0.2"), "in memory"),
+                                new StatusReply.Place("far", "", List.of("10.0.0.3"), "behind 127.0.0.9"))));
+    }
+
+    @Test
+    void answersHowFullPoolsAreAndReclaimsNothingOfANodeThatIsThere() throws IOException {
+        var network = node.network(NetworkSpec.named("backend").vni(7));
+        network.attach(EndpointSpec.named("e").inMemory());
+        try (var client = ControlClient.connect(path)) {
+            PoolsReply pools = client.pools();
+            assertThat(pools.lines())
+                    .containsExactly(
+                            "10.0.0.0/8 cut into /24: 1 of 65536 granted, 0 in quarantine",
+                            "VNIs 4096 to 16777215: 0 of 16773120 granted, 0 in quarantine",
+                            "network backend: VNI 7, [10.0.0.0/24], owner n",
+                            "  10.0.0.0/24: 1 of 253 granted, 0 in quarantine");
+        }
+        try (var client = ControlClient.connect(path)) {
+            assertThat(client.reclaim("gone")).isZero();
+        }
+        try (var client = ControlClient.connect(path)) {
+            assertThatThrownBy(() -> client.reclaim("n"))
+                    .isInstanceOf(BadInput.class)
+                    .hasMessage(
+                            "the node refused: node \"n\" is there, and has its addresses: only those of a node that is gone can be taken");
+        }
+    }
+
+    @Test
+    void answersWhatTheNodeKnowsThroughGossip() throws IOException {
+        var config = NodeConfig.named("g")
+                .dataPath("127.0.0.1")
+                .port(freePort())
+                .underlayMtu(1500)
+                .socket(NodeConfig.SocketKind.PORTABLE)
+                .gossip(GossipConfig.named("g").listen("127.0.0.1:0"));
+        Path socket = directory.resolve("g.sock");
+        try (var gossiping = OverlayNode.start(config);
+                var _ = ControlServer.start(requests(gossiping, false), socket);
+                var client = ControlClient.connect(socket)) {
+            assertThat(client.stats().cluster()).isEqualTo(new ClusterStats(1, 0, 0, 0, Map.of()));
+        }
+    }
+
+    @Test
+    void tracesPacketsAsTheyCome() throws IOException, InterruptedException {
+        var network = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"));
+        var endpoint =
+                network.attach(EndpointSpec.named("e").address("10.0.0.2").inMemory());
+        var lines = new ArrayBlockingQueue<String>(100);
+        var tracing = Thread.ofVirtual().start(() -> {
+            try (var client = ControlClient.connect(path)) {
+                client.trace(2, lines::add);
+                lines.add("end");
+            } catch (IOException e) {
+                lines.add(e.toString());
+            }
+        });
+
+        // The trace begins at some moment; packets go out until it has had its two.
+        while (!tracing.join(Duration.ofMillis(20))) {
+            endpoint.packets().write(ByteBuffer.wrap(new byte[] {0x45}));
+        }
+
+        var seen = new ArrayList<String>();
+        lines.drainTo(seen);
+        assertThat(seen).hasSize(3).last().isEqualTo("end");
+        assertThat(seen.getFirst()).startsWith("#1 ");
+    }
+
+    @Test
+    void showsKeysOnlyWhereTheNodeWasStartedSo() throws IOException {
+        byte[] key = HexFormat.of().parseHex("000102030405060708090a0b0c0d0e0fa0a1a2a3");
+        var sa = new OutboundSa(new Spi(0x1001), new SaKey(key), true, 10);
+        var associations = new SecurityAssociations(
+                List.of(new SecurityAssociations.Outbound(IpAddress.parse("192.0.2.2"), 4500, sa)), List.of());
+        node.associate(associations);
+        assertThat(ask("{\"ask\":\"reveal\"}\n")).contains("\"error\"").doesNotContain("0001020304");
+        try (var client = ControlClient.connect(path)) {
+            assertThatThrownBy(client::reveal)
+                    .isInstanceOf(BadInput.class)
+                    .hasMessage(
+                            "the node refused: node n shows its keys to nobody: only one started with overlay-node run"
+                                    + " --unsafe-show-keys does");
+        }
+
+        Path showing = directory.resolve("showing.sock");
+        try (var _ = ControlServer.start(requests(node, true), showing);
+                var client = ControlClient.connect(showing)) {
+            assertThat(client.reveal())
+                    .containsExactly("\"IPv4\",\"127.0.0.1\",\"192.0.2.2\",\"0x00001001\","
+                            + "\"AES-GCM with 16 octet ICV [RFC4106]\",\"0x000102030405060708090a0b0c0d0e0fa0a1a2a3\","
+                            + "\"NULL\",\"\"");
+        }
+        node.associate(SecurityAssociations.NONE);
+        associations.wipe();
+    }
+
+    @Test
+    void aNodeWithoutKeysThatTurnSaysSo() throws IOException {
+        for (String what : List.of("keys", "rotate")) {
+            assertThat(ask("{\"ask\":\"" + what + "\"}\n"))
+                    .startsWith(
+                            "{\"error\":\"node n has no keys that turn: they are those of nodes that gossip with a keyFile");
+        }
+    }
+}

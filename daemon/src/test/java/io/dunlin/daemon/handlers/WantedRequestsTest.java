@@ -1,0 +1,192 @@
+package io.dunlin.daemon.handlers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.EndpointsReply;
+import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.ReloadReply;
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What a running node is to have, changed by its file and by commands. */
+class WantedRequestsTest extends NodeUnderControl {
+    private static final NetworkSpec BACKEND =
+            NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24");
+
+    private interface Question<T> {
+        T ask(ControlClient client) throws IOException;
+    }
+
+    private <T> T ask(Question<T> question) throws IOException {
+        try (var client = ControlClient.connect(path)) {
+            return question.ask(client);
+        }
+    }
+
+    private void refuses(Question<?> question, String reason) {
+        assertThatThrownBy(() -> ask(question))
+                .isInstanceOf(BadInput.class)
+                .hasMessageStartingWith("the node refused: " + reason);
+    }
+
+    private ReloadReply reload(NetworkSpec network, List<EndpointSpec> endpoints, ServiceSpec... services)
+            throws IOException {
+        file = file.networks(List.of(new NodePlan.Network(
+                "node.yaml:3: ",
+                network,
+                false,
+                endpoints.stream()
+                        .map(each -> new NodePlan.Endpoint("node.yaml:4: ", each))
+                        .toList(),
+                List.of(),
+                List.of(services).stream()
+                        .map(each -> new NodePlan.Service("node.yaml:5: ", each))
+                        .toList(),
+                List.of())));
+        return ask(client -> client.reload(false, () -> {}));
+    }
+
+    private static EndpointSpec inMemory(String name) {
+        return EndpointSpec.named(name).device(name).inMemory();
+    }
+
+    private List<Endpoint> attached() {
+        return node.networks().getFirst().endpoints();
+    }
+
+    @Test
+    void aReloadLeavesAnUnchangedEndpointAsItIs() throws IOException {
+        ReloadReply first = reload(BACKEND, List.of(inMemory("a"), inMemory("b")), ServiceSpec.named("web"));
+        assertThat(first.lines())
+                .containsExactly(
+                        "added: network backend",
+                        "added: endpoint backend/a",
+                        "added: endpoint backend/b",
+                        "added: service backend/web");
+        Endpoint unchanged = attached().stream()
+                .filter(each -> each.spec().name().equals("a"))
+                .findFirst()
+                .orElseThrow();
+
+        ReloadReply second =
+                reload(BACKEND, List.of(inMemory("a"), inMemory("b").weight(2), inMemory("c")));
+        assertThat(second.lines())
+                .containsExactly(
+                        "removed: service backend/web", "added: endpoint backend/c", "changed: endpoint backend/b");
+        assertThat(attached()).hasSize(3).contains(unchanged);
+        assertThat(node.networks().getFirst().services().all()).isEmpty();
+
+        assertThat(reload(BACKEND, List.of(inMemory("a"))).lines())
+                .containsExactly("removed: endpoint backend/b", "removed: endpoint backend/c");
+        assertThat(attached()).containsExactly(unchanged);
+        assertThat(reload(BACKEND, List.of(inMemory("a"))).lines())
+                .containsExactly("no network, endpoint, remote or service differs");
+    }
+
+    @Test
+    void anAbsentWorkloadsAddressIsNotGivenToAnother() throws IOException {
+        EndpointSpec late = EndpointSpec.named("late").address("10.0.0.2").namespace("/run/netns/dunlin-none");
+        reload(BACKEND, List.of(late, inMemory("a")), ServiceSpec.named("web"));
+        var services = node.networks().getFirst().services().all();
+        assertThat(services.getFirst().spec().vips()).hasSize(1).doesNotContain(IpAddress.parse("10.0.0.2"));
+        assertThat(attached().getFirst().spec().addresses()).hasSize(1).doesNotContain(IpAddress.parse("10.0.0.2"));
+
+        reload(BACKEND, List.of(inMemory("a"), inMemory("b").address("10.0.0.2")));
+        assertThat(attached()).hasSize(2);
+    }
+
+    @Test
+    void aCheckSaysWhatAReloadWouldDoAndDoesNothing() throws IOException {
+        reload(BACKEND, List.of(inMemory("a")));
+        file = file.networks(List.of());
+        assertThat(ask(client -> client.reload(true, () -> {})).lines())
+                .containsExactly("removed: network backend", "removed: endpoint backend/a");
+        assertThat(attached()).hasSize(1);
+    }
+
+    @Test
+    void aNetworkThatTheNodeCannotHaveLeavesEverythingAsItWas() throws IOException {
+        reload(BACKEND, List.of(inMemory("a")));
+        refuses(
+                client -> reload(BACKEND.mtu(9000), List.of(inMemory("a"))),
+                "node.yaml:3: inner MTU 9000 does not fit");
+        assertThat(attached()).hasSize(1);
+        assertThat(reload(BACKEND, List.of(inMemory("a"))).lines())
+                .containsExactly("no network, endpoint, remote or service differs");
+    }
+
+    @Test
+    void commandsMakeAndRemoveNetworks() throws IOException {
+        assertThat(ask(client -> client.createNetwork(BACKEND.internal(), () -> {}))
+                        .lines())
+                .containsExactly(
+                        "NAME      VNI   SUBNETS       MTU    OPTIONS    ENDPOINTS   MADE BY",
+                        "backend   7     10.0.0.0/24   1450   internal   0           command");
+        refuses(
+                client -> client.createNetwork(BACKEND, () -> {}),
+                "network \"backend\" is there already (made by a command): give each its own name");
+        refuses(
+                client -> client.removeNetwork("front"),
+                "node \"n\" is not part of network \"front\": it is of [backend]");
+        assertThat(ask(client -> client.removeNetwork("backend")).networks()).hasSize(1);
+        assertThat(ask(ControlClient::networks).networks()).isEmpty();
+        assertThat(node.networks()).isEmpty();
+    }
+
+    @Test
+    void anEndpointWhoseWorkloadIsNotThereWaitsForIt() throws IOException {
+        refuses(
+                client -> client.attachEndpoint(null, EndpointSpec.named("db"), () -> {}),
+                "the node is part of no network: overlay-node network create makes one");
+        ask(client -> client.createNetwork(BACKEND, () -> {}));
+        String namespace = directory.resolve("db").toString();
+        EndpointSpec db = EndpointSpec.named("db")
+                .address("10.0.0.9")
+                .namespace(namespace)
+                .service("web");
+        String reason = "namespace " + namespace + " does not exist: ip netns add db makes one";
+        var waiting = new EndpointsReply.Endpoint(
+                "backend", "db", List.of("10.0.0.9"), "dunlin0", namespace, null, "web", "command", reason);
+        assertThat(ask(client -> client.attachEndpoint(null, db, () -> {})).endpoints())
+                .containsExactly(waiting);
+        assertThat(ask(client -> client.endpoints("backend")).endpoints()).containsExactly(waiting);
+        assertThat(ask(client -> client.endpoints("front")).endpoints()).isEmpty();
+        refuses(
+                client -> client.removeNetwork("backend"),
+                "network \"backend\" has endpoints here: db (overlay-node endpoint detach takes them away)");
+        assertThat(ask(client -> client.detachEndpoint(null, "DB")).endpoints()).containsExactly(waiting);
+        assertThat(ask(client -> client.endpoints(null)).endpoints()).isEmpty();
+    }
+
+    @Test
+    void anEndpointThatCanNeverBeIsRefusedAndNotWanted() throws IOException {
+        ask(client -> client.createNetwork(NetworkSpec.named("backend").vni(7), () -> {}));
+        refuses(
+                client -> client.attachEndpoint(null, EndpointSpec.named("db").address("203.0.113.9"), () -> {}),
+                "endpoint \"db\": address 203.0.113.9");
+        assertThat(ask(client -> client.endpoints(null)).endpoints()).isEmpty();
+    }
+
+    @Test
+    void aServiceOfACommandOutlivesAReloadThatChangesItsNetwork() throws IOException {
+        reload(BACKEND, List.of());
+        ask(client -> client.createService(null, ServiceSpec.named("web"), () -> {}));
+        assertThat(reload(BACKEND.internal(), List.of()).lines())
+                .containsExactly("changed: network backend", "changed: service backend/web");
+        assertThat(ask(ControlClient::services).services()).hasSize(1);
+        ask(client -> client.removeService(null, "web"));
+        assertThat(ask(ControlClient::services).services()).isEmpty();
+        assertThat(reload(BACKEND.internal(), List.of()).lines())
+                .containsExactly("no network, endpoint, remote or service differs");
+    }
+}

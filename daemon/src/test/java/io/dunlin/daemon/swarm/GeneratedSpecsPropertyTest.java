@@ -1,0 +1,250 @@
+package io.dunlin.daemon.swarm;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryManagers;
+import io.dunlin.cluster.scheduler.Observed;
+import io.dunlin.cluster.scheduler.TaskPlanner;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Role;
+import io.dunlin.daemon.api.ControlServer;
+import io.dunlin.daemon.api.PortsHere;
+import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.ServicesReply;
+import io.dunlin.daemon.config.NodeFile;
+import io.dunlin.daemon.desired.Wanted;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.platform.MemoryPlatform;
+import io.dunlin.swarm.Swarm;
+import io.dunlin.swarm.SwarmNetwork;
+import io.dunlin.swarm.SwarmNetworkSpec;
+import io.dunlin.swarm.SwarmService;
+import io.dunlin.swarm.manage.ManagedSwarm;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Sends generated specifications through the control socket to an in-memory swarm of a manager and a worker. Each is refused in a way that leaves no
+ * trace, or can afterwards be listed, scheduled, reloaded and removed. The name of a failing test shows its seed, and {@code -Ddunlin.seeds=N} runs more.
+ */
+@Timeout(120)
+class GeneratedSpecsPropertyTest {
+    private static final int REQUESTS = 250;
+
+    /** Escapes, because UTF-8 cannot carry half of a surrogate pair. */
+    private static final JsonMapper JSON =
+            JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+
+    private final Host host = Host.of(Clock.systemUTC(), new SecureRandom());
+
+    @TempDir
+    private Path directory;
+
+    private MemoryMember manager;
+    private MemoryMember worker;
+    private Swarm swarm;
+    private ControlServer server;
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Long.getLong("dunlin.seeds", 2));
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        var managers = new MemoryManagers(host, IpamConfig.defaults(), NodeConfig.VXLAN_PORT);
+        var platform = new MemoryPlatform((_, _) -> true);
+        manager = new MemoryMember(managers, platform, host, "manager", "198.18.0.1", Role.MANAGER);
+        worker = new MemoryMember(managers, platform, host, "worker", "198.18.0.2", Role.WORKER);
+        swarm = new ManagedSwarm(manager.part, host, manager.node);
+        swarm.createNetwork(SwarmNetworkSpec.named("backend").subnet("10.0.0.0/22"));
+        swarm.createSecret("known", new byte[] {1});
+        List<Request> requests = Stream.of(
+                        new CreateNetworkRequest(swarm),
+                        new RemoveNetworkRequest(swarm),
+                        new ServicesRequest(ServicesRequest.ALL, swarm, new PortsHere(manager.node)),
+                        new CreateServiceRequest(swarm),
+                        new UpdateServiceRequest(swarm),
+                        new RemoveServiceRequest(swarm),
+                        new TasksRequest(swarm),
+                        new SecretsRequest(swarm),
+                        new CreateSecretRequest(swarm),
+                        new RemoveSecretRequest(swarm),
+                        new UpdateNodeRequest(swarm))
+                .<Request>map(SwarmAnswers::new)
+                .toList();
+        server = ControlServer.start(requests, directory.resolve("s"));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+        worker.close();
+        manager.close();
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void whatIsAcceptedCanBeListedScheduledReloadedAndRemoved(long seed) throws IOException {
+        var generator = new GeneratedRequests(seed);
+        var services = new ArrayList<String>();
+        int accepted = 0;
+        for (int i = 0; i < REQUESTS; i++) {
+            ObjectNode request = generator.next(services);
+            List<Object> before = desiredState();
+            if (send(request).has("error")) {
+                boolean isSingleChange = !request.has("publishAdd") && !request.has("rollback");
+                assertThat(!isSingleChange || desiredState().equals(before))
+                        .as("refused, yet committed: %s", request)
+                        .isTrue();
+            } else {
+                accepted++;
+                request.path("service").path("name").asOptional().ifPresent(name -> services.add(name.asText()));
+            }
+        }
+        assertThat(accepted).as("the generator reaches both outcomes").isBetween(REQUESTS / 5, REQUESTS * 4 / 5);
+
+        assertListed(services);
+        assertNodesCanApplyEverything();
+        assertScheduled("first");
+        assertReloaded();
+        manager.restartScheduler();
+        assertScheduled("second");
+        removeEverything();
+        assertThat(manager.troubles()).isEmpty();
+        assertThat(worker.troubles()).isEmpty();
+    }
+
+    /** Returns the answer, which is a result or a refusal but never a failure of the node. */
+    private JsonNode send(ObjectNode request) throws IOException {
+        String body = JSON.writeValueAsString(request);
+        try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("s")))) {
+            String head = "POST /v1/" + request.path("ask").asText() + " HTTP/1.1\r\nContent-Length: " + body.length();
+            Channels.newOutputStream(channel).write((head + "\r\n\r\n" + body).getBytes(StandardCharsets.UTF_8));
+            String answer = new String(Channels.newInputStream(channel).readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(answer)
+                    .as("answer to %s", body)
+                    .matches("(?s)HTTP/1.1 [24]00 .*")
+                    .doesNotContain(GeneratedRequests.PASSWORD);
+            return JSON.readTree(answer.substring(answer.indexOf("\r\n\r\n")));
+        }
+    }
+
+    private JsonNode require(String ask, String field, String name) throws IOException {
+        ObjectNode request = JSON.createObjectNode().put("ask", ask);
+        JsonNode answer = send(field.isEmpty() ? request : request.put(field, name));
+        assertThat(answer.has("error")).as("%s %s: %s", ask, name, answer).isFalse();
+        return answer;
+    }
+
+    private <T> T read(Function<ClusterState, T> question) {
+        try {
+            return manager.part.requireManager().read(question);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<Object> desiredState() {
+        return read(GeneratedSpecsPropertyTest::desiredState);
+    }
+
+    private static List<Object> desiredState(ClusterState state) {
+        return List.of(
+                List.copyOf(state.services()),
+                List.copyOf(state.networks()),
+                List.copyOf(state.nodes()),
+                List.copyOf(state.secrets().all()));
+    }
+
+    private void assertListed(List<String> names) throws IOException {
+        ServicesReply listed = JSON.treeToValue(require("services", "", ""), ServicesReply.class);
+        assertThat(listed.services()).map(ServicesReply.Service::name).containsExactlyInAnyOrderElementsOf(names);
+        assertThat(listed.services())
+                .allSatisfy(service -> assertThat(service.lines()).isNotEmpty());
+        for (SwarmService service : swarm.services()) {
+            assertThat(service.error()).isEmpty();
+            if (service.tasks().isPresent()) {
+                require("tasks", "service", service.spec().name());
+            }
+        }
+        require("secrets", "", "");
+    }
+
+    private void assertNodesCanApplyEverything() throws IOException {
+        var empty = new Wanted(NodeFile.parse("node.yaml", "{node: n, dataPath: {address: 192.0.2.1}}"));
+        var _ = empty.ofSwarm(worker.services.now());
+        for (SwarmNetwork network : swarm.networks()) {
+            if (!network.name().equals("backend") && network.underlayMtu() <= worker.node.underlayMtu()) {
+                try (OverlayNetwork joined = worker.node.network(NetworkSpec.named(network.name()))) {
+                    assertThat(joined.vni().value()).isEqualTo(network.vni());
+                }
+            }
+        }
+    }
+
+    /** An ordinary service gets its tasks beside all the odd ones. */
+    private void assertScheduled(String name) throws IOException {
+        JsonNode created = send((ObjectNode) JSON.readTree("""
+                {"ask":"create-service","network":"backend","service":{"name":"%s"},
+                 "tasks":{"program":["/bin/api"],"replicas":2,"stopGrace":"0s"}}""".formatted(name)));
+        String id = swarm.service(null, name).id();
+        assertThat(created.has("error")).isFalse();
+        await(() -> read(state -> state.tasks().stream()
+                        .filter(task -> task.service().equals(id) && task.isRunning())
+                        .count())
+                == 2);
+        assertThat(manager.troubles()).isEmpty();
+    }
+
+    /** A restarted manager has only the bytes of its state. */
+    private void assertReloaded() {
+        ClusterState reloaded = ClusterState.read(read(ClusterState::toBytes));
+        assertThat(desiredState(reloaded)).isEqualTo(desiredState());
+        assertThat(TaskPlanner.plan(reloaded, Observed.NOTHING, () -> "id", 0).errors())
+                .isEmpty();
+    }
+
+    private void removeEverything() throws IOException {
+        for (SwarmService service : swarm.services()) {
+            require("remove-service", "service", service.spec().name());
+        }
+        await(() -> read(state -> state.tasks().isEmpty()));
+        for (var secret : swarm.secrets()) {
+            require("remove-secret", "secret", secret.name());
+        }
+        for (SwarmNetwork network : swarm.networks()) {
+            send(JSON.createObjectNode()
+                    .put("ask", "remove-network")
+                    .put("network", network.name())
+                    .put("force", true));
+        }
+        assertThat(swarm.networks()).isEmpty();
+    }
+}

@@ -1,0 +1,130 @@
+package io.dunlin.daemon.swarm;
+
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryManagers;
+import io.dunlin.cluster.manager.MemoryPart;
+import io.dunlin.cluster.state.Resources;
+import io.dunlin.cluster.state.Role;
+import io.dunlin.gossip.Profile;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.platform.MemoryPlatform;
+import io.dunlin.swarm.RunningTask;
+import io.dunlin.swarm.TaskOrder;
+import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.ServiceKeeper;
+import io.dunlin.swarm.overlay.SwarmGossip;
+import io.dunlin.swarm.overlay.SwarmManagers;
+import io.dunlin.swarm.overlay.SwarmServices;
+import io.dunlin.swarm.overlay.SwarmSettings;
+import io.dunlin.swarm.tasks.JoinedNetworks;
+import io.dunlin.swarm.tasks.TaskKeeper;
+import io.dunlin.swarm.tasks.TaskLeader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/** A node of an in-memory swarm, with the parts that {@link io.dunlin.swarm.MemorySwarm} hides. Its tasks are endpoints without a process. */
+final class MemoryMember implements Closeable {
+    final MemoryPart part;
+    final OverlayNode node;
+    final SwarmServices services;
+
+    /** What the JDK would have refused when starting or stopping a real process. */
+    private final List<String> unrunnable = new CopyOnWriteArrayList<>();
+
+    private final Host host;
+    private final SwarmGossip gossip;
+    private final ServiceKeeper offers;
+    private final TaskKeeper keeper;
+    private TaskLeader leader;
+
+    MemoryMember(MemoryManagers managers, MemoryPlatform platform, Host host, String name, String address, Role role)
+            throws IOException {
+        this.host = host;
+        part = managers.join(name, new InetSocketAddress(InetAddress.ofLiteral(address), SwarmPlace.PORT), role);
+        gossip = SwarmGossip.of(part);
+        NodeConfig config = SwarmSettings.complete(
+                NodeConfig.named(name).dataPath(address),
+                part,
+                gossip.config(address, address).profile(Profile.local()));
+        node = OverlayNode.start(config, NodeOptions.DEFAULT, new SwarmManagers(part, host), platform);
+        offers = new ServiceKeeper(node, _ -> {});
+        services = new SwarmServices(part, offers::offer, _ -> {});
+        var networks = new JoinedNetworks(node, () -> offers.offer(services.now()));
+        keeper = new TaskKeeper(part, host, List.of(new Runner()), new Resources(4000, 1L << 32), networks, _ -> {});
+        leader = new TaskLeader(part, host, node, _ -> {});
+    }
+
+    void restartScheduler() {
+        leader.close();
+        leader = new TaskLeader(part, host, node, _ -> {});
+    }
+
+    List<String> troubles() {
+        return Stream.of(unrunnable, services.troubles(), keeper.troubles(), leader.troubles())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private final class Runner implements TaskRunner {
+        @Override
+        public String kind() {
+            return TaskSpec.PROGRAM;
+        }
+
+        @Override
+        public RunningTask start(TaskOrder task) throws IOException {
+            rehearse(task.spec());
+            var endpoint = task.network().attach(EndpointSpec.named(task.name()).inMemory());
+            var ended = new CompletableFuture<Integer>();
+            return new RunningTask() {
+                @Override
+                public String endpoint() {
+                    return task.name();
+                }
+
+                @Override
+                public CompletableFuture<Integer> ended() {
+                    return ended;
+                }
+
+                @Override
+                public void end(Duration grace) throws IOException {
+                    endpoint.close();
+                }
+            };
+        }
+
+        private void rehearse(TaskSpec spec) {
+            boolean hasNul = Stream.of(spec.command().stream(), spec.environment().stream(), spec.directory().stream())
+                    .flatMap(texts -> texts)
+                    .anyMatch(text -> text.indexOf(0) >= 0);
+            if (hasNul
+                    || spec.command().getFirst().isBlank()
+                    || !Double.isFinite(spec.cpus().orElse(1.0))) {
+                unrunnable.add("no process can be started for " + spec.toMap());
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        leader.close();
+        keeper.close();
+        services.close();
+        offers.close();
+        node.close();
+        gossip.close();
+        part.end();
+    }
+}

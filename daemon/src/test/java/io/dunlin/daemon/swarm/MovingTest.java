@@ -1,0 +1,55 @@
+package io.dunlin.daemon.swarm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryManagers;
+import io.dunlin.cluster.manager.MemoryPart;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.Role;
+import io.dunlin.ipam.Address;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What a node has comes along when it goes into a swarm. */
+class MovingTest {
+    @Test
+    void endpointsKeepTheAddressesThatTheyGotFromPools() throws IOException {
+        var host = Host.of(Clock.systemUTC(), new SecureRandom());
+        MemoryPart part = new MemoryManagers(host, IpamConfig.defaults(), 4789)
+                .join("host1", new InetSocketAddress("198.18.0.1", 2377), Role.MANAGER);
+        var config = NodeConfig.named("host1")
+                .dataPath("127.0.92.1")
+                .underlayMtu(1500)
+                .socket(NodeConfig.SocketKind.PORTABLE);
+        var lines = new ArrayList<String>();
+        try (OverlayNode node = OverlayNode.start(config)) {
+            OverlayNetwork network = node.network(NetworkSpec.named("backend"));
+            Endpoint web = network.attach(EndpointSpec.named("web").inMemory());
+
+            new Moving(part, host, lines::add).bring(node);
+
+            NetworkEntry moved = part.network("backend");
+            assertThat(moved.vni()).isEqualTo(network.vni().value());
+            List<Address> has = part.requireManager().read(state -> state.addresses(moved.id(), part.node(), "web"));
+            assertThat(has)
+                    .map(Address::toString)
+                    .isEqualTo(web.spec().addresses().stream()
+                            .map(Object::toString)
+                            .toList());
+            assertThat(lines).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.dunlin.daemon.swarm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.dunlin.gossip.transport.HostPort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Any bytes as place.json: refused with a reason, or a place that is the same when it is written and read again. */
+class SwarmPlaceFuzzTest {
+    @TempDir
+    static Path directory;
+
+    @FuzzTest
+    void readsAnyFile(byte[] file) throws IOException {
+        Files.write(directory.resolve(SwarmPlace.FILE), file);
+        SwarmPlace place;
+        try {
+            place = SwarmPlace.read(directory);
+        } catch (IOException e) {
+            assertThat(e.getMessage()).contains(SwarmPlace.FILE);
+            return;
+        }
+        assertThat(place.advertiseNow()).isNotNull();
+        assertThat(HostPort.parse(place.listen(), SwarmPlace.PORT)).isNotNull();
+        assertThat(place.dataPathPlace()).isNotNull();
+        place.write(directory);
+        assertThat(SwarmPlace.read(directory)).isEqualTo(place);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.daemon.swarm;
+
+import org.jspecify.annotations.NullMarked;

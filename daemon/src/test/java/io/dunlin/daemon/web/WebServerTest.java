@@ -1,0 +1,107 @@
+package io.dunlin.daemon.web;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.transport.HostPort;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What clients of all kinds get of a server with one page. */
+@Timeout(60)
+class WebServerTest {
+    private static final HostPort LOOPBACK = new HostPort("127.0.0.1", 0);
+    private static final WebServer.Site SITE = request -> {
+        if (request.path().equals("/none")) {
+            throw new BadInput("the node starts");
+        }
+        return WebAnswer.ok(WebAnswer.TEXT, request.path());
+    };
+
+    private WebServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = WebServer.start(LOOPBACK, SITE, Duration.ofMinutes(1));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+    }
+
+    private Socket connect() throws IOException {
+        return new Socket(server.address().getAddress(), server.address().getPort());
+    }
+
+    private String ask(String request) throws IOException {
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void answersWhoeverReads() throws IOException {
+        assertThat(ask("GET /a?b=c HTTP/1.1\r\nHost: x\r\n\r\n"))
+                .startsWith("HTTP/1.1 200 OK\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: 2\r\n")
+                .contains("X-Content-Type-Options: nosniff")
+                .endsWith("\r\n\r\n/a");
+        assertThat(ask("HEAD /a HTTP/1.1\r\nHost: x\r\n\r\n"))
+                .contains("Content-Length: 2\r\n")
+                .endsWith("\r\n\r\n");
+        assertThat(ask("GET /none HTTP/1.1\r\n\r\n"))
+                .startsWith("HTTP/1.1 503 ")
+                .endsWith("the node starts\n");
+    }
+
+    @Test
+    void refusesWhateverElse() throws IOException {
+        assertThat(ask("POST /a HTTP/1.1\r\nHost: x\r\n\r\n"))
+                .startsWith("HTTP/1.1 405 ")
+                .contains("Allow: GET, HEAD");
+        assertThat(ask("hello\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(ask("GET /a HTTP/1.1\r\nno header\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(ask("GET /a HTTP/1.1\r\n" + "a: b\r\n".repeat(101) + "\r\n")).startsWith("HTTP/1.1 400 ");
+    }
+
+    @Test
+    void holdsNoConnectionForEver() throws IOException {
+        server.close();
+        server = WebServer.start(LOOPBACK, SITE, Duration.ofMillis(500));
+        assertThat(ask("GET /a HTTP/1.1\r\n")).isEmpty(); // it never ends
+        var idle = new ArrayList<Socket>();
+        for (int i = 0; i < 2 * WebServer.MOST_CONNECTIONS; i++) {
+            idle.add(connect());
+        }
+        await(this::isAnswered);
+        for (Socket each : idle) {
+            each.close();
+        }
+    }
+
+    private boolean isAnswered() {
+        try {
+            return ask("GET /a HTTP/1.1\r\n\r\n").endsWith("/a");
+        } catch (IOException e) {
+            return false; // refused, as there are too many
+        }
+    }
+
+    @Test
+    void saysThatAPortIsTaken() throws IOException {
+        int taken = server.address().getPort();
+        assertThatThrownBy(() -> WebServer.start(new HostPort("127.0.0.1", taken), SITE))
+                .isInstanceOf(BadInput.class)
+                .hasMessageStartingWith("127.0.0.1:" + taken + ": ");
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.daemon.web;
+
+import org.jspecify.annotations.NullMarked;

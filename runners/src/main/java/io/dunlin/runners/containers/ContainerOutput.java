@@ -1,0 +1,96 @@
+package io.dunlin.runners.containers;
+
+import io.dunlin.swarm.TaskOutput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Optional;
+
+/** Reads a bounded part of a container's log, however large the log is. Where output is left out, the text says so. */
+final class ContainerOutput {
+    static final String OMITTED = "(earlier output omitted: size limit reached)\n";
+
+    /** The engine can limit only the number of entries, so a few are requested first, and more if those leave space. */
+    private static final int FIRST_TAIL = 256;
+
+    private static final int TAIL_GROWTH = 8;
+
+    /** Leaves space for the two notes and some output. */
+    private static final int MIN_SIZE = 128;
+
+    /** A container's log in the engine. */
+    @FunctionalInterface
+    interface Log {
+        /** Opens the stream of frames for a query parameter, {@code tail=…} or {@code since=…}. */
+        InputStream open(String parameter) throws IOException;
+    }
+
+    private final Log log;
+    private final int maxSize;
+
+    /** @param maxSize the limit for the text, as {@link LogLines#size} measures it */
+    ContainerOutput(Log log, int maxSize) {
+        this.log = log;
+        this.maxSize = Math.max(MIN_SIZE, maxSize);
+    }
+
+    /** Returns as many of the lines after a position as fit. The next call continues with the rest. */
+    TaskOutput after(LogPosition start) throws IOException {
+        try (InputStream frames = log.open("since=" + start.since())) {
+            var lines = new LogLines(frames, start, maxSize);
+            var text = new StringBuilder();
+            LogPosition end = start;
+            int free = maxSize;
+            for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
+                free -= LogLines.size(line.get());
+                if (free < 0) {
+                    break;
+                }
+                text.append(line.get());
+                end = lines.position();
+            }
+            return new TaskOutput(text.toString(), end.toString());
+        }
+    }
+
+    /** Returns as many of the last {@code count} lines as fit. */
+    TaskOutput last(int count) throws IOException {
+        // One entry more than the lines that are wanted shows whether the first of them is complete.
+        int entries = Math.min(FIRST_TAIL, count + 1);
+        while (true) {
+            Tail tail = tail(entries, count);
+            if (tail.isComplete()) {
+                return tail.output();
+            }
+            entries = Math.multiplyExact(entries, TAIL_GROWTH);
+        }
+    }
+
+    /** @param isComplete whether earlier entries would change neither the text nor the position */
+    private record Tail(TaskOutput output, boolean isComplete) {}
+
+    private Tail tail(int entries, int count) throws IOException {
+        try (InputStream frames = log.open("tail=" + entries)) {
+            int capacity = maxSize - LogLines.size(OMITTED);
+            var lines = new LogLines(frames, LogPosition.START, capacity);
+            var kept = new ArrayDeque<String>();
+            int size = 0;
+            int seen = 0;
+            for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
+                seen++;
+                kept.addLast(line.get());
+                size += LogLines.size(line.get());
+                while (kept.size() > count || size > capacity) {
+                    size -= LogLines.size(kept.removeFirst());
+                }
+            }
+            boolean isWholeLog = lines.entries() < entries;
+            boolean hasEarlierTimestamp = lines.position().entries() < lines.entries();
+            String note = kept.size() < Math.min(count, seen) ? OMITTED : "";
+            return new Tail(
+                    new TaskOutput(
+                            note + String.join("", kept), lines.position().toString()),
+                    isWholeLog || (kept.size() < seen && hasEarlierTimestamp));
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.dunlin.runners.containers;
+
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.runners.containers.TaskEngine.Container;
+import io.dunlin.runners.programs.NamespaceSockets;
+import io.dunlin.runners.programs.SecretFiles;
+import io.dunlin.swarm.RunningTask;
+import io.dunlin.swarm.TaskOrder;
+import io.dunlin.swarm.TaskOutput;
+import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.TaskSpec;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Runs tasks as containers of the host's Docker or Podman. They outlive the node, and are found again. */
+public final class ContainerTasks implements TaskRunner {
+    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final int EXIT_OF_KILLED = 137;
+
+    private final Path directory;
+    private @Nullable HostEngine found; // under this
+
+    /** @param directory that has {@code docker.sock} or {@code podman/podman.sock}, now or later */
+    public ContainerTasks(Path directory) {
+        this.directory = directory;
+    }
+
+    private synchronized HostEngine host() throws IOException {
+        if (found == null) {
+            found = HostEngine.find(directory);
+        }
+        return found;
+    }
+
+    @Override
+    public Optional<String> waitsFor() {
+        try {
+            var _ = host();
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public String kind() {
+        return TaskSpec.IMAGE;
+    }
+
+    @Override
+    public RunningTask start(TaskOrder task) throws IOException, InterruptedException {
+        HostEngine host = host();
+        TaskEngine engine = host.api();
+        try {
+            Optional<Container> before = engine.find(task.id());
+            if (before.isPresent() && before.get().pid() != 0) {
+                host.wiring().attach(before.get().id(), task.name(), task.network());
+                return new Running(host, task, before.get());
+            }
+            if (before.isPresent()) {
+                engine.remove(before.get().id());
+            }
+            engine.pull(task.spec().command().getFirst(), task.spec().round() > 0);
+            new SecretFiles(task.id()).write(task);
+            return new Running(host, task, engine.start(task, host.wiring()));
+        } catch (ClosedByInterruptException | InterruptedIOException e) {
+            var _ = Thread.interrupted();
+            var interrupted = new InterruptedException("the task is not wanted any more");
+            interrupted.initCause(e);
+            throw interrupted;
+        }
+    }
+
+    @Override
+    public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
+        TaskEngine engine = host().api();
+        Optional<Container> container = engine.find(task);
+        return container.isEmpty()
+                ? TaskOutput.NOTHING
+                : engine.output(container.get().id(), position, lines, mostBytes);
+    }
+
+    @Override
+    public void forget(String task) throws IOException {
+        new SecretFiles(task).remove();
+        TaskEngine engine = host().api();
+        Optional<Container> container = engine.find(task);
+        if (container.isPresent()) {
+            engine.remove(container.get().id());
+        }
+    }
+
+    @Override
+    public void sweep(Set<String> wanted) throws IOException {
+        for (Container container : host().api().all()) {
+            if (!wanted.contains(container.task())) {
+                forget(container.task());
+            }
+        }
+    }
+
+    private static final class Running implements RunningTask {
+        private final TaskEngine engine;
+        private final Wiring wiring;
+        private final String endpoint;
+        private final Container container;
+        private final CompletableFuture<Integer> ended = new CompletableFuture<>();
+
+        private volatile OverlayNetwork network;
+
+        Running(HostEngine host, TaskOrder task, Container container) {
+            this.engine = host.api();
+            this.wiring = host.wiring();
+            this.endpoint = task.name();
+            this.network = task.network();
+            this.container = container;
+            Thread.ofVirtual().name("dunlin-container").start(this::await);
+        }
+
+        /** Waits for its end, also while the daemon starts anew. */
+        private void await() {
+            while (!ended.isDone()) {
+                try {
+                    ended.complete(engine.await(container.id()));
+                } catch (IOException e) {
+                    awaitDaemon();
+                }
+            }
+        }
+
+        private void awaitDaemon() {
+            try {
+                var _ = ended.get(LOOK.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                completeIfGone();
+            } catch (ExecutionException | InterruptedException e) {
+                ended.cancel(false);
+            }
+        }
+
+        private void completeIfGone() {
+            try {
+                if (engine.find(container.task()).isEmpty()) {
+                    ended.complete(EXIT_OF_KILLED); // somebody has removed it
+                }
+            } catch (IOException e) {
+                // the daemon is still away, and the container may run on
+            }
+        }
+
+        @Override
+        public String endpoint() {
+            return endpoint;
+        }
+
+        @Override
+        public CompletableFuture<Integer> ended() {
+            return ended.copy();
+        }
+
+        @Override
+        public boolean listens(Set<Integer> ports) {
+            return ports.stream().allMatch(port -> NamespaceSockets.listens(container.pid(), port));
+        }
+
+        @Override
+        public boolean isIdle() {
+            return !NamespaceSockets.isCalled(container.pid());
+        }
+
+        @Override
+        public void returnTo(OverlayNetwork again) throws IOException {
+            network = again;
+            wiring.attach(container.id(), endpoint, again);
+        }
+
+        @Override
+        public void end(Duration grace) throws IOException {
+            engine.end(container.id(), grace);
+            wiring.detach(endpoint, network);
+            new SecretFiles(container.task()).remove();
+        }
+    }
+}

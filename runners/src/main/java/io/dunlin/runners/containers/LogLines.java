@@ -1,0 +1,136 @@
+package io.dunlin.runners.containers;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Reads the lines of a container's log from the engine's stream, in bounded memory. Not thread-safe.
+ *
+ * <p>Each frame has a header of eight bytes, with the stream's type first and the length last (Docker Engine API, "Stream format"), and
+ * holds one entry: a timestamp, a space and text. Engines split a long line into several entries, of which only the last ends with a line
+ * break.
+ */
+final class LogLines {
+    static final String TRUNCATED = " (line truncated)\n";
+
+    private static final int HEADER_LENGTH = 8;
+    private static final int LENGTH_OFFSET = 4;
+    private static final int ENGINE_ERROR = 3;
+
+    /** Far above the 16 KiB at which Docker splits lines. */
+    private static final int MAX_FRAME = 1 << 20;
+
+    private final InputStream frames;
+    private final LogPosition start;
+    private final int maxSize;
+    private LogPosition position = LogPosition.START;
+    private int entries;
+
+    /**
+     * @param start entries before this position are skipped
+     * @param maxSize the {@link #size} at which a line is truncated
+     */
+    LogLines(InputStream frames, LogPosition start, int maxSize) {
+        this.frames = frames;
+        this.start = start;
+        this.maxSize = maxSize;
+    }
+
+    /** Returns an upper bound of the bytes that a text takes in JSON, which is how it travels. */
+    static int size(String text) {
+        return text.chars().map(LogLines::size).sum();
+    }
+
+    private static int size(int character) {
+        if (character == '\n' || character == '\t' || character == '"' || character == '\\') {
+            return 2;
+        }
+        if (character < ' ' || Character.isSurrogate((char) character)) {
+            return 6;
+        }
+        return character < 0x80 ? 1 : 3;
+    }
+
+    /** Returns the next line with its line break, which the last one may lack; empty at the end of the log. */
+    Optional<String> next() throws IOException {
+        var line = new StringBuilder();
+        int free = maxSize - size(TRUNCATED);
+        for (Optional<String> piece = nextEntry(); piece.isPresent(); piece = nextEntry()) {
+            String text = piece.get();
+            for (int i = 0; i < text.length() && free >= 0; i++) {
+                free -= size(text.charAt(i));
+                if (free >= 0) {
+                    line.append(text.charAt(i));
+                }
+            }
+            if (text.endsWith("\n")) {
+                break;
+            }
+        }
+        if (free < 0) {
+            line.append(TRUNCATED);
+        }
+        return line.isEmpty() ? Optional.empty() : Optional.of(line.toString());
+    }
+
+    private Optional<String> nextEntry() throws IOException {
+        for (Optional<String> frame = nextFrame(); frame.isPresent(); frame = nextFrame()) {
+            String[] parts = frame.get().split(" ", 2);
+            Instant stamp = timestamp(parts[0]);
+            entries++;
+            position = position.after(stamp);
+            boolean isNew = stamp.isAfter(start.time())
+                    || (stamp.equals(start.time())
+                            && (position.time().isAfter(stamp) || position.entries() > start.entries()));
+            if (isNew) {
+                return Optional.of(parts.length == 2 ? parts[1] : "");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> nextFrame() throws IOException {
+        byte[] header = frames.readNBytes(HEADER_LENGTH);
+        if (header.length == 0) {
+            return Optional.empty();
+        }
+        int length = header.length < HEADER_LENGTH ? 0 : ByteBuffer.wrap(header).getInt(LENGTH_OFFSET);
+        if (length < 0 || length > MAX_FRAME) {
+            throw new IOException(
+                    "the container's log has a frame of " + length + " bytes: expected at most " + MAX_FRAME);
+        }
+        byte[] payload = frames.readNBytes(length);
+        if (header.length < HEADER_LENGTH || payload.length < length) {
+            throw new EOFException("the container's log ends within a frame");
+        }
+        String text = new String(payload, StandardCharsets.UTF_8);
+        if (header[0] == ENGINE_ERROR) {
+            throw new IOException(text.strip());
+        }
+        return Optional.of(text);
+    }
+
+    private static Instant timestamp(String text) throws IOException {
+        try {
+            return Instant.parse(text);
+        } catch (DateTimeException e) {
+            throw new IOException("the container's log has an entry without a timestamp", e);
+        }
+    }
+
+    /** Returns the position after the line that was read last. */
+    LogPosition position() {
+        return position;
+    }
+
+    /** Returns how many entries were read, including skipped ones. */
+    int entries() {
+        return entries;
+    }
+}

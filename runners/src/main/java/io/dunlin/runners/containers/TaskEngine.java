@@ -1,0 +1,236 @@
+package io.dunlin.runners.containers;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.docker.engine.EngineClient;
+import io.dunlin.docker.engine.EngineException;
+import io.dunlin.runners.programs.SecretFiles;
+import io.dunlin.swarm.TaskOrder;
+import io.dunlin.swarm.TaskOutput;
+import io.dunlin.swarm.TaskSpec;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What tasks need of Docker's daemon or Podman's service (Docker Engine API). Any thread; blocks. */
+record TaskEngine(EngineClient client) {
+    /** Says whose task a container is. */
+    static final String LABEL = "dunlin.task";
+
+    private static final Duration SOON = Duration.ofSeconds(30);
+
+    /** An image may be large, and a registry slow. */
+    private static final Duration PULL = Duration.ofMinutes(30);
+
+    private static final Duration FOR_EVER = Duration.ofDays(36_500);
+    private static final double NANO = 1e9;
+    private static final String NETWORK = "dunlin-";
+
+    /**
+     * A container of a task.
+     *
+     * @param pid of its first process; 0: it does not run
+     */
+    record Container(String id, String task, long pid) {}
+
+    private static ObjectNode object() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    /** Lists the containers of all tasks, also those that have ended. */
+    List<Container> all() throws IOException {
+        return labelled(LABEL);
+    }
+
+    private List<Container> labelled(String label) throws IOException {
+        ObjectNode filters = object();
+        filters.putArray("label").add(label);
+        var all = new ArrayList<Container>();
+        for (JsonNode each : client.get("/containers/json?all=1&filters=" + encoded(filters.toString()), SOON)) {
+            String id = each.path("Id").asText();
+            // One that Podman has initialized has a process, which waits for the start.
+            boolean hasStarted = !List.of("created", "initialized")
+                    .contains(each.path("State").asText());
+            all.add(new Container(id, each.path("Labels").path(LABEL).asText(), hasStarted ? pid(id) : 0));
+        }
+        return all;
+    }
+
+    /** Returns the number of a container's first process; 0: it does not run, or has just been removed. */
+    private long pid(String container) throws IOException {
+        try {
+            return client.get("/containers/" + container + "/json", SOON)
+                    .path("State")
+                    .path("Pid")
+                    .asLong();
+        } catch (EngineException e) {
+            if (!e.isUnknown()) {
+                throw e;
+            }
+            return 0;
+        }
+    }
+
+    /**
+     * Has the image here, from its registry if need be.
+     *
+     * @param isFresh whether the registry may have a newer one. Without an answer the one that is here does
+     */
+    void pull(String image, boolean isFresh) throws IOException {
+        boolean hasTag = image.contains("@") || image.lastIndexOf(':') > image.lastIndexOf('/');
+        String fetch = "/images/create?fromImage=" + encoded(hasTag ? image : image + ":latest");
+        if (isFresh) {
+            try {
+                client.pull(fetch, PULL);
+                return;
+            } catch (IOException e) {
+                // the next lines say so if there is none at all
+            }
+        }
+        try {
+            var _ = client.get("/images/" + encoded(image).replace("%2F", "/") + "/json", SOON);
+        } catch (EngineException e) {
+            if (!e.isUnknown()) {
+                throw e;
+            }
+            client.pull(fetch, PULL);
+        }
+    }
+
+    /** Returns the id of Docker's network that is an overlay network on this host. It is made if there is none: one caller at a time, as Docker would make two of the same name. */
+    String network(String overlay) throws IOException {
+        ObjectNode filters = object();
+        filters.putArray("driver").add("dunlin");
+        for (JsonNode each : client.get("/networks?filters=" + encoded(filters.toString()), SOON)) {
+            String name = each.path("Name").asText();
+            if (each.path("Options").path("name").asText(name).equalsIgnoreCase(overlay)) {
+                return each.path("Id").asText();
+            }
+        }
+        ObjectNode network = object().put("Name", NETWORK + overlay).put("Driver", "dunlin");
+        network.putObject("IPAM").put("Driver", "dunlin");
+        network.putObject("Options").put("name", overlay);
+        return client.post("/networks/create", network, SOON).path("Id").asText();
+    }
+
+    /** Makes the container of a task, and starts it. */
+    Container start(TaskOrder task, Wiring wiring) throws IOException {
+        String id = client.post("/containers/create?name=" + encoded(task.name()), describe(task, wiring), SOON)
+                .path("Id")
+                .asText();
+        try {
+            wiring.attach(id, task.name(), task.network());
+            var _ = client.post("/containers/" + id + "/start", null, SOON);
+            return new Container(id, task.id(), pid(id));
+        } catch (IOException | RuntimeException e) {
+            wiring.detach(task.name(), task.network());
+            remove(id);
+            throw e;
+        }
+    }
+
+    /** Has Podman make a container's namespaces without starting its program (podman-init(1)), unless it has them. Returns the process that is in there. */
+    long initialize(String container) throws IOException {
+        if (pid(container) == 0) {
+            var _ = client.post("/v4.0.0/libpod/containers/" + container + "/init", null, SOON);
+        }
+        return pid(container);
+    }
+
+    /** Lets a container read a file of the host. Unlike {@code Binds}, this fails where the engine does not see the file. */
+    static void show(ObjectNode hostConfig, Path file, String inside) {
+        hostConfig
+                .withArrayProperty("Mounts")
+                .addObject()
+                .put("Type", "bind")
+                .put("Source", file.toString())
+                .put("Target", inside)
+                .put("ReadOnly", true);
+    }
+
+    private static ObjectNode describe(TaskOrder task, Wiring wiring) throws IOException {
+        TaskSpec spec = task.spec();
+        ObjectNode container = object().put("Image", spec.command().getFirst());
+        List<String> arguments = spec.command().subList(1, spec.command().size());
+        if (!arguments.isEmpty()) {
+            arguments.forEach(container.putArray("Cmd")::add);
+        }
+        spec.environment().forEach(container.putArray("Env")::add);
+        spec.directory().ifPresent(directory -> container.put("WorkingDir", directory));
+        spec.user().ifPresent(user -> container.put("User", user));
+        spec.stopSignal().ifPresent(signal -> container.put("StopSignal", "SIG" + signal));
+        container.putObject("Labels").put(LABEL, task.id()).put("dunlin.service", task.service());
+        ObjectNode host = container.putObject("HostConfig");
+        wiring.describe(task, host);
+        var secrets = new SecretFiles(task.id());
+        spec.secrets().forEach(secret -> show(host, secrets.file(secret), secret.path()));
+        spec.mounts().forEach(host.putArray("Binds")::add);
+        spec.cpus().ifPresent(cpus -> host.put("NanoCpus", Math.round(cpus * NANO)));
+        spec.memory().ifPresent(memory -> host.put("Memory", memory));
+        host.putObject("LogConfig")
+                .put("Type", "json-file")
+                .putObject("Config")
+                .put("max-size", "10m")
+                .put("max-file", "2");
+        return container;
+    }
+
+    /** Waits until a container has ended, and returns its exit code. */
+    int await(String container) throws IOException {
+        JsonNode status = client.post("/containers/" + container + "/wait", null, FOR_EVER)
+                .path("StatusCode");
+        if (!status.isInt()) {
+            throw new IOException("the daemon has ended, and the container may run on");
+        }
+        return status.asInt();
+    }
+
+    /** Ends a container, if it runs. What it printed stays until it is removed. */
+    void end(String container, Duration grace) throws IOException {
+        try {
+            var _ = client.post("/containers/" + container + "/stop?t=" + grace.toSeconds(), null, grace.plus(SOON));
+        } catch (EngineException e) {
+            if (!e.isUnknown()) {
+                throw e;
+            }
+        }
+    }
+
+    void remove(String container) throws IOException {
+        try {
+            client.delete("/containers/" + container + "?force=1&v=1", SOON);
+        } catch (EngineException e) {
+            if (!e.isUnknown() && !e.isConflict()) { // it is being removed already
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Returns what a container has printed.
+     *
+     * @param position a {@link LogPosition} from an earlier call; empty: the last lines
+     * @param lines how many, if there is no position
+     * @param mostBytes of the text
+     */
+    TaskOutput output(String container, String position, int lines, int mostBytes) throws IOException {
+        String log = "/containers/" + container + "/logs?stdout=1&stderr=1&timestamps=1&";
+        var output = new ContainerOutput(parameter -> client.open(log + parameter, SOON), mostBytes);
+        return position.isEmpty() ? output.last(lines) : output.after(LogPosition.parse(position));
+    }
+
+    /** Finds the container of a task. */
+    Optional<Container> find(String task) throws IOException {
+        return labelled(LABEL + "=" + task).stream().findFirst();
+    }
+}

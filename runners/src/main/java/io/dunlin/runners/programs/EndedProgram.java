@@ -1,0 +1,28 @@
+package io.dunlin.runners.programs;
+
+import io.dunlin.swarm.RunningTask;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A program that has ended by itself while no node was there.
+ *
+ * @param after removes what is left on the host
+ */
+record EndedProgram(int code, ProgramTask.Cleaning after) implements RunningTask {
+    @Override
+    public String endpoint() {
+        return "";
+    }
+
+    @Override
+    public CompletableFuture<Integer> ended() {
+        return CompletableFuture.completedFuture(code);
+    }
+
+    @Override
+    public void end(Duration grace) throws IOException {
+        after.run();
+    }
+}

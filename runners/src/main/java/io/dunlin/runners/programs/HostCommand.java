@@ -1,0 +1,68 @@
+package io.dunlin.runners.programs;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Runs the host's tools, such as {@code ip} (iproute2), as root. They are found in the system's directories only, and
+ * run in {@code /} with a fixed environment, so nothing of a task decides what they execute or load.
+ */
+final class HostCommand {
+    static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    private HostCommand() {}
+
+    /** Returns the absolute path of a tool; empty if it is not installed. */
+    static Optional<Path> find(String tool) {
+        return Stream.of(PATH.split(":"))
+                .map(directory -> Path.of(directory).resolve(tool))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
+
+    /** Returns the absolute path of a tool, or fails with its name. */
+    static String require(String tool) throws IOException {
+        return find(tool)
+                .orElseThrow(() -> new IOException("the program \"" + tool + "\" is in none of " + PATH))
+                .toString();
+    }
+
+    /** Prepares a command whose first word is the name or absolute path of a tool. */
+    static ProcessBuilder builder(List<String> command) throws IOException {
+        var absolute = new ArrayList<>(command);
+        absolute.set(0, require(command.getFirst()));
+        var builder = new ProcessBuilder(absolute).directory(new File("/"));
+        builder.environment().clear();
+        builder.environment().put("PATH", PATH);
+        return builder;
+    }
+
+    /**
+     * Runs a command to its end, and returns what it says.
+     *
+     * @throws IOException if it is missing or fails, with what it said
+     */
+    static String run(String... command) throws IOException {
+        Process process = builder(List.of(command)).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        String said = new String(process.getInputStream().readAllBytes(), Charset.defaultCharset()).strip();
+        try {
+            if (process.waitFor() != 0) {
+                throw new IOException(String.join(" ", List.of(command)) + ": " + said);
+            }
+            return said;
+        } catch (InterruptedException e) {
+            process.destroy();
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted: " + String.join(" ", List.of(command)));
+        }
+    }
+}

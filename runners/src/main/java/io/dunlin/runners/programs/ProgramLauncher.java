@@ -1,0 +1,158 @@
+package io.dunlin.runners.programs;
+
+import io.dunlin.runners.programs.TaskFiles.Started;
+import io.dunlin.swarm.TaskSecret;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Starts a task's program through a chain of helpers, each of which executes the next:
+ *
+ * <ol>
+ *   <li>{@code setsid} starts a session, and {@link #JOIN_GROUPS} joins the task's control groups.
+ *   <li>{@code ip netns exec} enters the network namespace, and creates a mount namespace.
+ *   <li>{@link #RESTORE_GROUPS} and {@link #SHOW_SECRETS} add mounts to it.
+ *   <li>{@link #SUPERVISE} stays as the parent, to record the exit code.
+ *   <li>{@code setpriv} changes the user.
+ *   <li>A shell reads the {@link ProgramScript} from standard input. It sets the task's variables and executes the program.
+ * </ol>
+ *
+ * <p>Steps 1 to 5 run as root, with the fixed environment of {@link HostCommand}. The task's variables are never in
+ * their environment or in any argument. Everything that is printed goes through a pipe to the {@link OutputLogger}.
+ *
+ * @param task the task's id
+ * @param namespace the name of its network namespace
+ * @param groups the {@code cgroup.procs} files of its control groups
+ * @param secrets the directory with its secrets
+ */
+record ProgramLauncher(
+        String task,
+        TaskFiles files,
+        String namespace,
+        List<Path> groups,
+        Optional<Path> secrets,
+        Optional<HostUser> user) {
+    private static final String JOIN_GROUPS = """
+            while [ "$1" != -- ]; do echo $$ > "$1" || exit 125; shift; done; shift
+            exec "$@"
+            """;
+
+    /**
+     * {@code ip netns exec} mounts a new {@code /sys} without the control groups, from which runtimes such as the JVM
+     * read their limits. So they are first bound elsewhere, in a mount namespace of the task's own, and then moved back.
+     */
+    private static final String SAVE_GROUPS = """
+            mount -n --rbind /sys/fs/cgroup "$1"
+            shift; exec "$@"
+            """;
+
+    private static final String RESTORE_GROUPS = """
+            mount -n --move "$1" /sys/fs/cgroup
+            shift; exec "$@"
+            """;
+
+    /** Nobody else sees the mount, because it is in the task's mount namespace. */
+    private static final String SHOW_SECRETS = """
+            mkdir -p -m 755 "$2" && mount --bind -o ro "$1" "$2" || exit 125
+            shift 2; exec "$@"
+            """;
+
+    /**
+     * Records the exit code, which a restarted node could not get from the kernel. The trap keeps the shell alive when
+     * the whole session gets a signal; the program starts without it.
+     *
+     * <p>Root enters the working directory only if no symbolic link leads there, because the task's user may control
+     * that link. Otherwise the {@link ProgramScript} enters it, with the user's permissions.
+     */
+    private static final String SUPERVISE = """
+            status=$1; directory=$2; shift 2
+            trap : HUP INT QUIT TERM USR1 USR2
+            (cd -P "$directory" 2>/dev/null && [ "$PWD" = "$directory" ] || cd /; exec "$@")
+            echo $? > "$status.new" && mv "$status.new" "$status"
+            """;
+
+    /**
+     * Starts the program and its logger, and records both in the task's files.
+     *
+     * @param directory the absolute path of the working directory
+     * @return the leader of the task's session
+     */
+    Process start(List<String> command, Map<String, String> environment, Path directory) throws IOException {
+        byte[] script = ProgramScript.of(command, environment, directory).getBytes(StandardCharsets.UTF_8);
+        ProcessBuilder program = HostCommand.builder(chain(command, directory)).redirectErrorStream(true);
+        program.environment().put(TaskProcesses.variable(), task);
+        List<String> logging = inSession();
+        logging.addAll(OutputLogger.command(files));
+        ProcessBuilder logger = HostCommand.builder(logging)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        List<Process> both = ProcessBuilder.startPipeline(List.of(program, logger));
+        Process leader = both.getFirst();
+        try {
+            files.keepLogger(Started.of(both.getLast().toHandle()));
+            files.keep(Started.of(leader.toHandle()));
+        } catch (IOException e) {
+            both.forEach(Process::destroyForcibly);
+            throw e;
+        }
+        // A script that is larger than the pipe's buffer blocks the writer until the last helper reads it.
+        Thread.ofVirtual().name("dunlin-task-environment").start(() -> send(script, leader));
+        return leader;
+    }
+
+    private static void send(byte[] script, Process leader) {
+        try (OutputStream input = leader.getOutputStream()) {
+            input.write(script);
+        } catch (IOException e) {
+            // A helper has failed before the script was read. The task's exit code and output report that.
+        }
+    }
+
+    /** The logger is in the control groups too, so that the cost of a task's output counts against its limits. */
+    private List<String> inSession() throws IOException {
+        var words = new ArrayList<>(List.of("setsid"));
+        words.addAll(shell(JOIN_GROUPS));
+        groups.forEach(group -> words.add(group.toString()));
+        words.add("--");
+        return words;
+    }
+
+    private List<String> chain(List<String> command, Path directory) throws IOException {
+        List<String> words = inSession();
+        boolean showsGroups = !groups.isEmpty()
+                && HostCommand.find("unshare").isPresent()
+                && HostCommand.find("mount").isPresent();
+        if (showsGroups) {
+            words.addAll(List.of(HostCommand.require("unshare"), "--mount", "--propagation", "slave"));
+            words.addAll(shell(
+                    SAVE_GROUPS, Files.createDirectories(files.mountPoint()).toString()));
+        }
+        words.addAll(List.of(HostCommand.require("ip"), "netns", "exec", namespace));
+        if (showsGroups) {
+            words.addAll(shell(RESTORE_GROUPS, files.mountPoint().toString()));
+        }
+        if (secrets.isPresent()) {
+            words.addAll(shell(SHOW_SECRETS, secrets.get().toString(), TaskSecret.DIRECTORY));
+        }
+        words.addAll(shell(SUPERVISE, files.status().toString(), directory.toString()));
+        if (user.isPresent()) {
+            words.addAll(user.get().prefix());
+        }
+        words.addAll(List.of(HostCommand.require("sh"), "-s", "--"));
+        words.addAll(command);
+        return words;
+    }
+
+    private static List<String> shell(String script, String... arguments) throws IOException {
+        var words = new ArrayList<>(List.of(HostCommand.require("sh"), "-c", script, "sh"));
+        words.addAll(List.of(arguments));
+        return words;
+    }
+}

@@ -1,0 +1,72 @@
+package io.dunlin.runners.programs;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The last step before a task's program, which runs as the task's user: a shell script that enters the working
+ * directory, sets the task's variables, and executes its own arguments. The script is one compound command, so a shell
+ * runs none of it if it is cut short.
+ */
+final class ProgramScript {
+    private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+
+    private ProgramScript() {}
+
+    /** Returns the script for this host. */
+    static String of(List<String> command, Map<String, String> environment, Path directory) {
+        // env would take a program with "=" in its path for a variable.
+        return of(environment, directory, command.getFirst().contains("=") ? Optional.empty() : expandingEnv());
+    }
+
+    /** Finds an {@code env} with the option {@code -S}, which GNU coreutils has and BusyBox lacks. */
+    static Optional<String> expandingEnv() {
+        try {
+            return HostCommand.run("env", "-i", "-S", "-- A=${PATH}").equals("A=" + HostCommand.PATH)
+                    ? Optional.of(HostCommand.require("env"))
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty(); // the shell sets the variables instead
+        }
+    }
+
+    /**
+     * Returns the script.
+     *
+     * @param env the path of an {@code env} that expands references. It can set names that a shell rejects or reserves,
+     *     such as {@code log.level} and {@code UID}, without having a value in its arguments
+     */
+    static String of(Map<String, String> environment, Path directory, Optional<String> env) {
+        String place = quoted(directory.toString());
+        var script = new StringBuilder("{\n[ \"$PWD\" = " + place + " ] || cd -P " + place + " || exit 125\n");
+        var references = new StringBuilder("--");
+        int count = 0;
+        for (Map.Entry<String, String> variable : environment.entrySet()) {
+            String assignment = quoted(variable.getKey() + "=" + variable.getValue());
+            if (env.isPresent()) {
+                String carrier = "DUNLIN_" + count++;
+                script.append("export " + carrier + "=" + assignment + "\n");
+                references.append(" ${" + carrier + "}");
+            } else if (SHELL_NAME.matcher(variable.getKey()).matches()) {
+                script.append("export " + assignment + "\n");
+            } else {
+                script.append("echo " + quoted("variable " + variable.getKey() + " is not set: that needs GNU env")
+                        + " >&2\n");
+            }
+        }
+        String prefix = env.map(path -> quoted(path) + " -i -S " + quoted(references.toString()) + " ")
+                .orElse("");
+        return script + "exec " + prefix + "\"$@\" </dev/null\n}\n";
+    }
+
+    private static String quoted(String text) {
+        if (text.indexOf('\0') >= 0) { // a shell would drop it silently
+            throw new IllegalArgumentException("a variable or the working directory of the task has a NUL character");
+        }
+        return "'" + text.replace("'", "'\\''") + "'";
+    }
+}

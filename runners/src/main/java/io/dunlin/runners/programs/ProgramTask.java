@@ -1,0 +1,146 @@
+package io.dunlin.runners.programs;
+
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.swarm.RunningTask;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** A program that runs in a namespace of its own. */
+final class ProgramTask implements RunningTask {
+    private static final Duration MOMENT = Duration.ofSeconds(2);
+
+    private static final Duration BETWEEN_CUTS = Duration.ofSeconds(1);
+
+    private final ProcessHandle process;
+    private final Attaching attaching;
+    private volatile Endpoint endpoint;
+    private final String signal;
+    private final CompletableFuture<Integer> ended;
+    private final Cleaning after;
+
+    /** Attaches a program that runs to a network. */
+    interface Attaching {
+        Endpoint attach(OverlayNetwork network, long pid) throws IOException;
+    }
+
+    /** Ends what has left the task's session, and removes what is left on the host. */
+    interface Cleaning {
+        void run() throws IOException;
+    }
+
+    /**
+     * Looks after a program.
+     *
+     * @param process the leader of the task's session
+     * @param ended completes with the program's exit code
+     */
+    ProgramTask(
+            ProcessHandle process,
+            CompletableFuture<Integer> ended,
+            Endpoint endpoint,
+            Attaching attaching,
+            String signal,
+            TaskFiles files,
+            Cleaning after) {
+        this.process = process;
+        this.endpoint = endpoint;
+        this.attaching = attaching;
+        this.signal = signal;
+        this.after = after;
+        this.ended = ended;
+        if (files.logger().isEmpty()) {
+            Thread.ofVirtual().name("dunlin-output").start(() -> keepSmall(new OutputFile(files.output())));
+        }
+    }
+
+    /** A program that version 0.2.0 started has no logger, and writes to its file directly until it restarts. */
+    private void keepSmall(OutputFile output) {
+        while (!ended.isDone()) {
+            try {
+                var _ = ended.get(BETWEEN_CUTS.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                cut(output);
+            } catch (ExecutionException | InterruptedException e) {
+                return;
+            }
+        }
+    }
+
+    private static void cut(OutputFile output) {
+        try {
+            output.trim(OutputBudget.DEFAULT.maxShare());
+        } catch (IOException e) {
+            // it is tried again, and the disk is the host's to watch
+        }
+    }
+
+    @Override
+    public String endpoint() {
+        return endpoint.spec().name();
+    }
+
+    @Override
+    public CompletableFuture<Integer> ended() {
+        return ended.copy();
+    }
+
+    @Override
+    public boolean listens(Set<Integer> ports) {
+        return ports.stream().allMatch(port -> NamespaceSockets.listens(process.pid(), port));
+    }
+
+    @Override
+    public boolean isIdle() {
+        return !NamespaceSockets.isCalled(process.pid());
+    }
+
+    @Override
+    public void returnTo(OverlayNetwork network) throws IOException {
+        endpoint = attaching.attach(network, process.pid());
+    }
+
+    @Override
+    public void end(Duration grace) throws IOException {
+        try {
+            if (process.isAlive()) {
+                signal(signal);
+                if (!hasEnded(grace)) {
+                    signal("KILL");
+                    hasEnded(MOMENT);
+                }
+            }
+            endpoint.close();
+        } finally {
+            after.run();
+        }
+    }
+
+    /** To the program and all that it started. One that is refused is as one that is not heeded. */
+    private void signal(String name) {
+        try {
+            var _ = HostCommand.run("sh", "-c", "kill -s \"$1\" -- \"-$2\"", "sh", name, Long.toString(process.pid()));
+        } catch (IOException e) {
+            // it has ended meanwhile, or is killed
+        }
+    }
+
+    private boolean hasEnded(Duration limit) throws IOException {
+        try {
+            var _ = process.onExit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false; // whoever ends the node has no more time: it is killed
+        }
+    }
+}

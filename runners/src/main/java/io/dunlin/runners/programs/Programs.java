@@ -1,0 +1,223 @@
+package io.dunlin.runners.programs;
+
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.runners.programs.TaskFiles.Started;
+import io.dunlin.swarm.RunningTask;
+import io.dunlin.swarm.TaskOrder;
+import io.dunlin.swarm.TaskOutput;
+import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.TaskSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Runs programs of the host, each in a network namespace and a session of its own, with a clean environment. They outlive a node that is killed, and are found again. Needs Linux, root,
+ * {@code ip} (iproute2) and {@code setsid} (util-linux).
+ *
+ * @param directory for what is kept of each task
+ */
+public record Programs(Path directory) implements TaskRunner {
+    private static final String NAMESPACE = "dunlin-";
+    private static final Path NAMESPACES = Path.of("/run/netns"); // ip-netns(8)
+    private static final Path CONTROL_GROUPS = Path.of("/sys/fs/cgroup");
+    private static final int EXIT_OF_KILLED = 137; // 128 + SIGKILL, as shells count
+
+    /** The time that a logger gets to write what is left in its pipe. */
+    private static final Duration DRAIN = Duration.ofSeconds(2);
+
+    public Programs {
+        directory = directory.toAbsolutePath(); // helpers do not run in the node's working directory
+    }
+
+    /** Says why this host runs no programs; empty: it does. */
+    public static Optional<String> obstacle() {
+        if (!Files.isDirectory(Path.of("/proc/self/ns"))) {
+            return Optional.of("they need Linux");
+        }
+        if (!"root".equals(System.getProperty("user.name"))) {
+            return Optional.of("they need root");
+        }
+        return Stream.of("ip", "setsid", "dd")
+                .filter(program -> HostCommand.find(program).isEmpty())
+                .findFirst()
+                .map(program -> "the program \"" + program + "\" is missing (Debian: iproute2, util-linux, coreutils)");
+    }
+
+    @Override
+    public String kind() {
+        return TaskSpec.PROGRAM;
+    }
+
+    private TaskFiles files(String task) {
+        return new TaskFiles(directory.resolve(task));
+    }
+
+    // ------------------------------------------------------------------ begins
+
+    @Override
+    public RunningTask start(TaskOrder task) throws IOException, InterruptedException {
+        TaskFiles files = files(task.id());
+        Optional<Started> before = files.started();
+        if (before.flatMap(Started::process).isPresent()) {
+            return find(task, files, before.get());
+        }
+        if (before.isPresent() && Files.exists(files.status())) { // it ended while no node was there
+            return new EndedProgram(files.exitCode(EXIT_OF_KILLED), () -> clean(task.id()));
+        }
+        clean(task.id());
+        Path workplace = Path.of(task.spec().directory().orElse("/")).toAbsolutePath();
+        if (!Files.isDirectory(workplace)) {
+            throw new IOException("this host has no directory " + workplace);
+        }
+        String namespace = NAMESPACE + task.id();
+        files.create();
+        Endpoint endpoint = null;
+        try {
+            HostCommand.run("ip", "netns", "add", namespace);
+            HostCommand.run("ip", "-n", namespace, "link", "set", "lo", "up");
+            endpoint = attach(
+                    task.network(),
+                    EndpointSpec.named(task.name())
+                            .namespace(NAMESPACES.resolve(namespace).toString()));
+            Process process = launch(task, namespace, workplace, files);
+            return running(task, process.toHandle(), process.onExit().thenApply(Process::exitValue), endpoint, files);
+        } catch (IOException | RuntimeException e) {
+            if (endpoint != null) {
+                endpoint.close();
+            }
+            clean(task.id());
+            throw e;
+        }
+    }
+
+    /** @param exit completes with the exit code of the task's shell, which counts if that has written none */
+    private RunningTask running(
+            TaskOrder task,
+            ProcessHandle process,
+            CompletableFuture<Integer> exit,
+            Endpoint endpoint,
+            TaskFiles files) {
+        return new ProgramTask(
+                process,
+                exit.thenApply(files::exitCode),
+                endpoint,
+                (network, pid) ->
+                        attach(network, EndpointSpec.named(task.name()).pid(pid)),
+                task.spec().stopSignal().orElse("TERM"),
+                files,
+                () -> clean(task.id()));
+    }
+
+    /** Gives a program its network back that outlived the node. It is reached by its process: whoever started the node may see no names of namespaces that were given before. */
+    private RunningTask find(TaskOrder task, TaskFiles files, Started started) throws IOException {
+        ProcessHandle process = started.process().orElseThrow(() -> new IOException("it has ended meanwhile"));
+        Endpoint endpoint =
+                attach(task.network(), EndpointSpec.named(task.name()).pid(started.pid()));
+        return running(task, process, process.onExit().thenApply(_ -> EXIT_OF_KILLED), endpoint, files);
+    }
+
+    /** Attaches a task, with a way to the outside unless its network is internal. */
+    public static Endpoint attach(OverlayNetwork network, EndpointSpec endpoint) throws IOException {
+        return network.attach(
+                endpoint, network.spec().isInternal() ? EndpointOptions.DEFAULT : EndpointOptions.DEFAULT.gateway());
+    }
+
+    private Process launch(TaskOrder task, String namespace, Path workplace, TaskFiles files) throws IOException {
+        TaskSpec spec = task.spec();
+        List<Path> groups = new Limits(CONTROL_GROUPS).make(task.id(), spec);
+        var secrets = new SecretFiles(task.id());
+        secrets.write(task);
+        Optional<HostUser> user =
+                spec.user().isPresent() ? Optional.of(HostUser.find(spec.user().get())) : Optional.empty();
+        OutputBudget.DEFAULT.enforce(directory);
+        var launcher = new ProgramLauncher(
+                task.id(),
+                files,
+                namespace,
+                groups,
+                spec.secrets().isEmpty() ? Optional.empty() : Optional.of(secrets.directory()),
+                user);
+        String home = user.map(HostUser::home).orElse("/root");
+        return launcher.start(spec.command(), environment(task, home, workplace), workplace);
+    }
+
+    private static Map<String, String> environment(TaskOrder task, String home, Path workplace) {
+        var environment = new TreeMap<>(Map.of("PATH", HostCommand.PATH, "LANG", "C.UTF-8", "HOME", home));
+        environment.put("PWD", workplace.toString());
+        environment.put("DUNLIN_TASK", task.name());
+        for (String variable : task.spec().environment()) {
+            int equals = variable.indexOf('=');
+            environment.put(variable.substring(0, equals), variable.substring(equals + 1));
+        }
+        environment.put(TaskProcesses.variable(), task.id());
+        return environment;
+    }
+
+    // ------------------------------------------------------------------ ends
+
+    /** Removes all but a task's output, after its processes. */
+    private void clean(String task) throws IOException {
+        String namespace = NAMESPACE + task;
+        new TaskProcesses(task, namespace).kill();
+        files(task).logger().flatMap(Started::process).ifPresent(Programs::drain);
+        if (Files.exists(NAMESPACES.resolve(namespace))) {
+            HostCommand.run("ip", "netns", "del", namespace);
+        }
+        new Limits(CONTROL_GROUPS).remove(task);
+        new SecretFiles(task).remove();
+        files(task).forgetProgram();
+    }
+
+    /** Lets a logger write the program's last lines, which usually say why it failed, and then makes sure that it is gone. */
+    private static void drain(ProcessHandle logger) {
+        var _ = logger.onExit()
+                .completeOnTimeout(logger, DRAIN.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        if (logger.isAlive()) {
+            List<ProcessHandle> children = logger.descendants().toList();
+            logger.destroyForcibly();
+            children.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Override
+    public void sweep(Set<String> wanted) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        List<String> there;
+        try (Stream<Path> tasks = Files.list(directory)) {
+            there = tasks.map(each -> each.getFileName().toString())
+                    .filter(task -> !wanted.contains(task))
+                    .toList();
+        }
+        for (String task : there) {
+            clean(task);
+            files(task).remove();
+        }
+    }
+
+    @Override
+    public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
+        return new OutputFile(files(task).output()).read(position, lines, mostBytes);
+    }
+
+    @Override
+    public void forget(String task) throws IOException {
+        clean(task);
+        files(task).remove();
+    }
+}

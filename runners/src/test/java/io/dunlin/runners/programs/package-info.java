@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.runners.programs;
+
+import org.jspecify.annotations.NullMarked;

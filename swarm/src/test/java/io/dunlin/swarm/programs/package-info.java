@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.swarm.programs;
-
-import org.jspecify.annotations.NullMarked;
