@@ -1,10 +1,10 @@
 package io.dunlin.cli;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.daemon.Daemon;
 import io.dunlin.daemon.FileWatch;
 import io.dunlin.daemon.HostAddress;
-import io.dunlin.daemon.HostProcess;
-import io.dunlin.daemon.LastingNode;
+import io.dunlin.daemon.NodeSupervisor;
 import io.dunlin.daemon.StateDirectory;
 import io.dunlin.daemon.WatchPorts;
 import io.dunlin.daemon.api.ControlPath;
@@ -186,7 +186,7 @@ final class RunCommand implements Callable<Integer> {
         plan.ifPresent(each -> each.notes().forEach(this::note));
         plan.ifPresent(each -> DeadEnds.ofFile(each).forEach(line -> note("warning: " + line)));
         checkOptions(plan);
-        HostProcess host = host(plan, steps);
+        Daemon host = host(plan, steps);
         WatchPorts ports = watchPorts(plan);
         FileWatch changes = watch && config != null ? new FileWatch(config) : null;
         var stopped = new CountDownLatch(1);
@@ -205,7 +205,7 @@ final class RunCommand implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(onSignal);
         try {
             host.open(ports);
-            Optional<LastingNode> node = host.start(plan);
+            Optional<NodeSupervisor> node = host.start(plan);
             if (!HangUp.takeFor(() -> supervisor.reload(() -> host.reload("SIGHUP")))) {
                 out.println("SIGHUP ends the node: overlay-node reload has it read its file again");
             }
@@ -229,7 +229,7 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /** Cleans up after a failed start before the caller prints the reason, so that the reason is the last line of the output. */
-    private void abandon(HostProcess host, Thread onSignal, @Nullable FileWatch changes) {
+    private void abandon(Daemon host, Thread onSignal, @Nullable FileWatch changes) {
         try {
             Runtime.getRuntime().removeShutdownHook(onSignal);
         } catch (IllegalStateException _) {
@@ -312,7 +312,7 @@ final class RunCommand implements Callable<Integer> {
         return Optional.empty();
     }
 
-    private HostProcess host(Optional<NodePlan> plan, Consumer<String> steps) {
+    private Daemon host(Optional<NodePlan> plan, Consumer<String> steps) {
         String node = plan.map(each -> each.node().name()).orElseGet(this::name);
         Path directory = state != null
                 ? state
@@ -321,7 +321,7 @@ final class RunCommand implements Callable<Integer> {
                         System.getProperty("user.name"),
                         System.getenv(),
                         Path.of(System.getProperty("user.home")));
-        return new HostProcess(
+        return new Daemon(
                 node,
                 file(steps),
                 this::withGiven,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.daemon.RunningNode;
 import io.dunlin.daemon.api.ControlDesk;
 import io.dunlin.daemon.config.NodeFile;
-import io.dunlin.daemon.swarm.Belonging;
+import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ class WorkloadsNamespaceTest {
         RunningNode running = RunningNode.start(
                         NodeFile.read(file),
                         () -> NodeFile.read(file),
-                        Belonging.NOTHING,
+                        ClusterMode.NOTHING,
                         new ControlDesk(directory.resolve("control.sock"), List.of()),
                         false,
                         lines::add)

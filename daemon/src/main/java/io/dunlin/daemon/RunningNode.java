@@ -4,10 +4,10 @@ import io.dunlin.daemon.api.ControlDesk;
 import io.dunlin.daemon.api.ReloadReply;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.handlers.Requests;
-import io.dunlin.daemon.swarm.Belonging;
+import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.upkeep.Upkeep;
@@ -39,7 +39,7 @@ public final class RunningNode implements AutoCloseable {
     private RunningNode(OverlayNode node, NodePlan plan, Supplier<NodePlan> file, Consumer<String> steps) {
         this.node = node;
         this.steps = steps;
-        this.reload = new FileReload(file, new KeptNetworks(node, plan, upkeep, steps));
+        this.reload = new FileReload(file, new NetworkReconciler(node, plan, upkeep, steps));
         parts.push(plan.associations()::wipe);
         parts.push(node::close);
         parts.push(upkeep::close);
@@ -63,7 +63,7 @@ public final class RunningNode implements AutoCloseable {
     public static Optional<RunningNode> start(
             NodePlan plan,
             Supplier<NodePlan> file,
-            Belonging belonging,
+            ClusterMode belonging,
             ControlDesk desk,
             boolean mayReveal,
             Consumer<String> steps) {
@@ -80,7 +80,7 @@ public final class RunningNode implements AutoCloseable {
             OverlayNode node,
             NodePlan plan,
             Supplier<NodePlan> file,
-            Belonging belonging,
+            ClusterMode belonging,
             ControlDesk desk,
             boolean mayReveal,
             Consumer<String> steps) {
@@ -107,7 +107,7 @@ public final class RunningNode implements AutoCloseable {
         return node.warmUp();
     }
 
-    private void putUp(NodePlan plan, Belonging belonging, ControlDesk desk, boolean mayReveal) {
+    private void putUp(NodePlan plan, ClusterMode belonging, ControlDesk desk, boolean mayReveal) {
         steps.accept(
                 "data path " + plan.node().dataPath() + " port " + plan.node().port() + ": " + node.socketKind());
         belonging
@@ -125,7 +125,7 @@ public final class RunningNode implements AutoCloseable {
                             .collect(Collectors.joining(", ")));
         }
         reload.networks().start();
-        Belonging.Care care = belonging.attend(node, reload.networks(), plan, steps);
+        ClusterMode.Care care = belonging.attend(node, reload.networks(), plan, steps);
         parts.push(care::close);
         node.health().include(() -> Troubles.asProblems(desk.troubles()));
         node.health().include(() -> Troubles.asProblems(care.troubles()));

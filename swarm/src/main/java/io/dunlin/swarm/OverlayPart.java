@@ -10,8 +10,8 @@ import io.dunlin.swarm.overlay.SwarmServices;
 import io.dunlin.swarm.overlay.Troubles;
 import io.dunlin.swarm.tasks.HostRoom;
 import io.dunlin.swarm.tasks.JoinedNetworks;
-import io.dunlin.swarm.tasks.TaskKeeper;
-import io.dunlin.swarm.tasks.TaskLeader;
+import io.dunlin.swarm.tasks.Orchestrator;
+import io.dunlin.swarm.tasks.TaskAgent;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -24,8 +24,8 @@ final class OverlayPart implements Closeable {
     private final ServiceKeeper keeper;
     private final SwarmServices services;
     private final JoinedNetworks joined;
-    private final TaskKeeper tasks;
-    private final TaskLeader leader;
+    private final TaskAgent tasks;
+    private final Orchestrator leader;
     private final Closeable end;
 
     /**
@@ -49,8 +49,8 @@ final class OverlayPart implements Closeable {
         this.keeper = new ServiceKeeper(node, lines);
         this.services = new SwarmServices(part, keeper::offer, lines);
         this.joined = new JoinedNetworks(node, () -> keeper.offer(services.now()));
-        this.tasks = new TaskKeeper(part, host, runners, HostRoom.get(), joined, lines);
-        this.leader = new TaskLeader(part, host, node, lines);
+        this.tasks = new TaskAgent(part, host, runners, HostRoom.get(), joined, lines);
+        this.leader = new Orchestrator(part, host, node, lines);
         this.end = end;
         node.health().include(() -> Troubles.asProblems(services.troubles()));
         node.health().include(() -> Troubles.asProblems(tasks.troubles()));

@@ -29,8 +29,8 @@ import io.dunlin.swarm.overlay.SwarmServices;
 import io.dunlin.swarm.overlay.SwarmSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
 import io.dunlin.swarm.tasks.JoinedNetworks;
-import io.dunlin.swarm.tasks.TaskKeeper;
-import io.dunlin.swarm.tasks.TaskLeader;
+import io.dunlin.swarm.tasks.Orchestrator;
+import io.dunlin.swarm.tasks.TaskAgent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -61,8 +61,8 @@ class InvalidServicesTest {
     private OverlayNode node;
     private ServiceKeeper offers;
     private SwarmServices services;
-    private TaskKeeper keeper;
-    private TaskLeader leader;
+    private TaskAgent keeper;
+    private Orchestrator leader;
     private Swarm swarm;
 
     /** Tasks that are nothing but an endpoint. */
@@ -118,8 +118,8 @@ class InvalidServicesTest {
         offers = new ServiceKeeper(node, log::add);
         services = new SwarmServices(part, offers::offer, log::add);
         var networks = new JoinedNetworks(node, () -> offers.offer(services.now()));
-        keeper = new TaskKeeper(part, host, List.of(new Endpoints()), Resources.NONE, networks, log::add);
-        leader = new TaskLeader(part, host, node, log::add);
+        keeper = new TaskAgent(part, host, List.of(new Endpoints()), Resources.NONE, networks, log::add);
+        leader = new Orchestrator(part, host, node, log::add);
     }
 
     @AfterEach

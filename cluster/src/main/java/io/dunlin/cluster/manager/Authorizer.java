@@ -7,8 +7,8 @@ import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.Untrusted;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
-import io.dunlin.cluster.rpc.Calls;
 import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.NodeKeys;
 import io.dunlin.cluster.state.Role;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class Authorizer {
     }
 
     /** Throws unless the caller may make this call now. */
-    void authorize(Calls call, Optional<X509Certificate> shown, byte[] request) throws IOException {
+    void authorize(RpcMethod call, Optional<X509Certificate> shown, byte[] request) throws IOException {
         switch (call.access()) {
             case ANYONE -> {}
             case EXPIRED_NODE -> requireNode(verify(shown, true));
@@ -158,7 +158,7 @@ final class Authorizer {
      *       the promotion of the node that leads now.
      * </ol>
      */
-    private void requireRaftPeer(Verified caller, X509Certificate shown, Calls call, byte[] request)
+    private void requireRaftPeer(Verified caller, X509Certificate shown, RpcMethod call, byte[] request)
             throws IOException {
         String node = caller.subject().node();
         if (caller.subject().role() != Role.MANAGER) {
@@ -180,7 +180,7 @@ final class Authorizer {
     }
 
     /** During a rotation managers show certificates of the old root, and add one of the new root to their messages. */
-    private boolean holdsNewestRoot(X509Certificate shown, Calls call, byte[] request) throws IOException {
+    private boolean holdsNewestRoot(X509Certificate shown, RpcMethod call, byte[] request) throws IOException {
         Optional<RootAuthority> next = roots.inUse().successor();
         if (next.isEmpty() && !roots.nodeKeys().isEnforced()) {
             return true;
@@ -190,11 +190,11 @@ final class Authorizer {
         if (Certificates.isSignedBy(shown, newest)) {
             return true;
         }
-        if (call != Calls.AGREE) {
+        if (call != RpcMethod.AGREE) {
             return false;
         }
         var in = new ByteReader(request);
-        var _ = in.constant(Calls.class);
+        var _ = in.constant(RpcMethod.class);
         var _ = in.all(ByteReader::raw);
         return !in.isAtEnd() && Certificates.endorses(in.raw(), shown, newest);
     }

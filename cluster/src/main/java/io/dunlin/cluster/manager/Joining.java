@@ -7,8 +7,8 @@ import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.RootAuthority;
 import io.dunlin.cluster.identity.Tls;
-import io.dunlin.cluster.rpc.Calls;
 import io.dunlin.cluster.rpc.Link;
+import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -36,7 +36,7 @@ public final class Joining {
             throws IOException {
         try (Link link = Link.connect(manager, Tls.of(token, clock), PATIENCE)) {
             byte[] question = new ByteWriter()
-                    .constant(Calls.JOIN)
+                    .constant(RpcMethod.JOIN)
                     .text(token.text())
                     .raw(Keys.request(keys))
                     .text(name)
@@ -54,7 +54,7 @@ public final class Joining {
         try (Link link = Link.connect(manager, Tls.of(own, clock), PATIENCE)) {
             KeyPair keys = own.keys();
             byte[] question = new ByteWriter()
-                    .constant(Calls.RENEW)
+                    .constant(RpcMethod.RENEW)
                     .raw(Keys.request(keys, random))
                     .toBytes();
             return member(keys, link.call(question, PATIENCE));

@@ -5,19 +5,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** Passes news on to everybody who listens. Any thread. */
-final class Listeners implements Consumer<News> {
-    private final List<Consumer<News>> all = new CopyOnWriteArrayList<>();
+final class Listeners implements Consumer<Assignments> {
+    private final List<Consumer<Assignments>> all = new CopyOnWriteArrayList<>();
 
-    void add(Consumer<News> listener) {
+    void add(Consumer<Assignments> listener) {
         all.add(listener);
     }
 
-    void remove(Consumer<News> listener) {
+    void remove(Consumer<Assignments> listener) {
         all.remove(listener);
     }
 
     @Override
-    public void accept(News news) {
+    public void accept(Assignments news) {
         all.forEach(listener -> listener.accept(news));
     }
 }

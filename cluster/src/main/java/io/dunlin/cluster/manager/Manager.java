@@ -9,13 +9,13 @@ import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.DiskFiles;
+import io.dunlin.cluster.raft.ForceNewCluster;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.raft.Quorum;
 import io.dunlin.cluster.raft.Seat;
-import io.dunlin.cluster.raft.Survivor;
-import io.dunlin.cluster.rpc.CallLinks;
-import io.dunlin.cluster.rpc.Gate;
 import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RpcClient;
+import io.dunlin.cluster.rpc.RpcServer;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
@@ -61,14 +61,14 @@ public final class Manager implements Agreement, Closeable {
     private final Roots roots;
     private final DiskFiles files;
     private final PeerLinks peers;
-    private final CallLinks calls;
+    private final RpcClient calls;
     private final Consensus consensus;
-    private final Decider decider;
+    private final Proposer decider;
     private final Requests requests;
-    private final Gate gate;
-    private final Meetings meetings;
-    private final SignsOfLife signs;
-    private final Errands errands;
+    private final RpcServer gate;
+    private final ManagerDiscovery meetings;
+    private final LivenessCheck signs;
+    private final AgentQueries errands;
     private final Vault vault;
     private final RootRotation rotation;
     private volatile boolean hasCaughtUp;
@@ -100,7 +100,7 @@ public final class Manager implements Agreement, Closeable {
         this.roots = roots;
         this.identity = new Identity(files, credentials, roots, host.clock(), host.random());
         this.requests = new Requests(seat.self().node(), host.clock());
-        this.calls = new CallLinks(identity::tls, host.nanoClock());
+        this.calls = new RpcClient(identity::tls, host.nanoClock());
         this.peers = new PeerLinks(setup.book(), calls, host, identity::endorsement);
         var watches = new Watches(this::news);
         this.consensus = Consensus.start(
@@ -116,25 +116,25 @@ public final class Manager implements Agreement, Closeable {
                             identity.trust(state.roots());
                             watches.changed(state, concerned);
                         }));
-        this.decider = new Decider(consensus, setup.book(), calls, host, setup.patience());
-        this.signs = new SignsOfLife(consensus, watches, setup.book(), calls, host);
-        this.errands = new Errands(consensus, watches, setup.book(), calls, host);
+        this.decider = new Proposer(consensus, setup.book(), calls, host, setup.patience());
+        this.signs = new LivenessCheck(consensus, watches, setup.book(), calls, host);
+        this.errands = new AgentQueries(consensus, watches, setup.book(), calls, host);
         this.vault = new Vault(this, roots::secretsSeals, host.random());
-        var office = new Caller.Office(
+        var office = new RpcHandler.Office(
                 this,
                 consensus,
                 decider,
                 new Registrar(roots, consensus, this, setup.book(), host),
                 identity,
                 watches,
-                new Lives(),
+                new CloneDetector(),
                 signs,
                 errands,
                 vault,
                 setup.book(),
                 host.clock());
         try {
-            this.gate = Gate.open(setup.listen(), identity::tls, () -> new Caller(office));
+            this.gate = RpcServer.open(setup.listen(), identity::tls, () -> new RpcHandler(office));
         } catch (IOException e) {
             consensus.end();
             peers.close();
@@ -142,7 +142,7 @@ public final class Manager implements Agreement, Closeable {
             throw e;
         }
         moved(setup.advertise());
-        this.meetings = new Meetings(node(), setup.book(), calls, this, host);
+        this.meetings = new ManagerDiscovery(node(), setup.book(), calls, this, host);
         this.rotation = new RootRotation(office, calls, host);
     }
 
@@ -207,7 +207,7 @@ public final class Manager implements Agreement, Closeable {
                 // come, perhaps through earlier restores. No log grows by an entry each microsecond, so the clock is
                 // ahead of all.
                 long index = Math.max(backup.index(), TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli()));
-                seat = Survivor.begin(files, state, self, index);
+                seat = ForceNewCluster.begin(files, state, self, index);
             }
             return begin(setup, Credentials.of(keys, certificate.getEncoded(), state.roots()), root, seat);
         } catch (GeneralSecurityException e) {
@@ -377,9 +377,9 @@ public final class Manager implements Agreement, Closeable {
     }
 
     /** Adds to a view what the node needs beside it. Runs on the thread that the state belongs to. */
-    private News news(NodeView view) {
+    private Assignments news(NodeView view) {
         try {
-            return new News(consensus.applied(), view, gossipKeys(view));
+            return new Assignments(consensus.applied(), view, gossipKeys(view));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has it", e);
         }

@@ -7,8 +7,8 @@ import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.DamagedLog;
 import io.dunlin.cluster.raft.DiskFiles;
+import io.dunlin.cluster.raft.ForceNewCluster;
 import io.dunlin.cluster.raft.Seat;
-import io.dunlin.cluster.raft.Survivor;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Role;
@@ -43,7 +43,7 @@ final class ManagerDirectory {
      * @param news what the node has last heard from any manager
      * @throws DamagedLog if the manager must not start, also because a file cannot be read
      */
-    static Checked check(Manager.Setup setup, Optional<News> news) throws DamagedLog {
+    static Checked check(Manager.Setup setup, Optional<Assignments> news) throws DamagedLog {
         if (!Files.exists(setup.directory())) {
             return new Checked(false, "");
         }
@@ -54,7 +54,7 @@ final class ManagerDirectory {
             }
             int number = seat.get().self().seat();
             long heard = news.filter(each -> each.view().seat() == number)
-                    .map(News::index)
+                    .map(Assignments::index)
                     .orElse(0L);
             Consensus.verify(files, heard);
             return new Checked(true, checkKeys(files, seat.get(), setup));
@@ -72,12 +72,12 @@ final class ManagerDirectory {
      *
      * @throws Refused if it does not
      */
-    static void checkWithoutVote(Manager.Setup setup, Optional<News> news) throws IOException {
+    static void checkWithoutVote(Manager.Setup setup, Optional<Assignments> news) throws IOException {
         try (var files = new DiskFiles(setup.directory())) {
-            Survivor.verify(
+            ForceNewCluster.verify(
                     files,
                     news.filter(each -> each.view().managers().size() == 1)
-                            .map(News::index)
+                            .map(Assignments::index)
                             .orElse(1L));
             var _ = readRoot(files);
         } catch (DamagedLog e) {

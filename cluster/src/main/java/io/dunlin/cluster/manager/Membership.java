@@ -104,18 +104,18 @@ public final class Membership implements SwarmPart, Closeable {
     }
 
     @Override
-    public Optional<News> news() {
+    public Optional<Assignments> news() {
         return worker.news();
     }
 
     @Override
-    public void listen(Consumer<News> listener) {
+    public void listen(Consumer<Assignments> listener) {
         listeners.add(listener);
         news().ifPresent(listener);
     }
 
     @Override
-    public void ignore(Consumer<News> listener) {
+    public void ignore(Consumer<Assignments> listener) {
         listeners.remove(listener);
     }
 

@@ -4,7 +4,7 @@ import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.manager.Joining.Member;
 import io.dunlin.cluster.raft.DiskFiles;
-import io.dunlin.cluster.raft.Survivor;
+import io.dunlin.cluster.raft.ForceNewCluster;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.ipam.IpamConfig;
 import java.io.IOException;
@@ -137,7 +137,7 @@ public final class Memberships {
         }
         return resume(setup, advertise, node -> {
             try (var files = new DiskFiles(directory)) {
-                var _ = Survivor.takeOver(files, node);
+                var _ = ForceNewCluster.takeOver(files, node);
             }
         });
     }

@@ -131,7 +131,7 @@ public final class MemoryManagers {
     /** Tells a node what it has to know now, unless it is cut off. */
     synchronized void tell(MemoryPart part) {
         NodeView view = Views.of(state, part.node());
-        part.hear(new News(index, view, gossipKeys).with(allocations.of(state, view)));
+        part.hear(new Assignments(index, view, gossipKeys).with(allocations.of(state, view)));
     }
 
     synchronized <T> T read(Function<ClusterState, T> question) {

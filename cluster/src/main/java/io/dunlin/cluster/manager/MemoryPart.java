@@ -26,7 +26,7 @@ public final class MemoryPart implements SwarmPart {
     private final InetSocketAddress address;
     private final Requests requests;
     private final Listeners listeners = new Listeners();
-    private volatile @Nullable News news;
+    private volatile @Nullable Assignments news;
     private volatile boolean isCutOff;
     private volatile UnaryOperator<byte[]> answers = _ -> new byte[0];
 
@@ -56,7 +56,7 @@ public final class MemoryPart implements SwarmPart {
         return requests.next(command);
     }
 
-    void hear(News latest) {
+    void hear(Assignments latest) {
         if (!isCutOff) {
             news = latest;
             listeners.accept(latest);
@@ -69,18 +69,18 @@ public final class MemoryPart implements SwarmPart {
     }
 
     @Override
-    public Optional<News> news() {
+    public Optional<Assignments> news() {
         return Optional.ofNullable(news);
     }
 
     @Override
-    public void listen(Consumer<News> listener) {
+    public void listen(Consumer<Assignments> listener) {
         listeners.add(listener);
         news().ifPresent(listener);
     }
 
     @Override
-    public void ignore(Consumer<News> listener) {
+    public void ignore(Consumer<Assignments> listener) {
         listeners.remove(listener);
     }
 

@@ -3,8 +3,8 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
-import io.dunlin.cluster.rpc.CallLinks;
-import io.dunlin.cluster.rpc.Calls;
+import io.dunlin.cluster.rpc.RpcClient;
+import io.dunlin.cluster.rpc.RpcMethod;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -32,13 +32,13 @@ final class PeerLinks implements Consensus.Sender, Closeable {
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final AddressBook managers;
-    private final CallLinks calls;
+    private final RpcClient calls;
     private final Host host;
     private final Supplier<Optional<byte[]>> endorsement;
     private final Map<String, Way> ways = new ConcurrentHashMap<>();
 
     /** @param endorsement see {@link Identity#endorsement} */
-    PeerLinks(AddressBook managers, CallLinks calls, Host host, Supplier<Optional<byte[]>> endorsement) {
+    PeerLinks(AddressBook managers, RpcClient calls, Host host, Supplier<Optional<byte[]>> endorsement) {
         this.endorsement = endorsement;
         this.managers = managers;
         this.calls = calls;
@@ -96,7 +96,7 @@ final class PeerLinks implements Consensus.Sender, Closeable {
             if (address.isEmpty()) {
                 return false;
             }
-            var question = new ByteWriter().constant(Calls.AGREE).all(messages, ByteWriter::raw);
+            var question = new ByteWriter().constant(RpcMethod.AGREE).all(messages, ByteWriter::raw);
             endorsement.get().ifPresent(question::raw);
             try {
                 calls.call(address.get(), question.toBytes(), PATIENCE).end();

@@ -3,9 +3,9 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
 import io.dunlin.cluster.identity.RootAuthority;
-import io.dunlin.cluster.rpc.CallLinks;
-import io.dunlin.cluster.rpc.Calls;
 import io.dunlin.cluster.rpc.Link;
+import io.dunlin.cluster.rpc.RpcClient;
+import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
@@ -52,7 +52,7 @@ final class RootRotation implements Closeable {
     private final Identity identity;
     private final Vault vault;
     private final AddressBook book;
-    private final CallLinks calls;
+    private final RpcClient calls;
     private final Host host;
     private final Thread thread;
 
@@ -61,7 +61,7 @@ final class RootRotation implements Closeable {
 
     private volatile String trouble = "";
 
-    RootRotation(Caller.Office office, CallLinks calls, Host host) {
+    RootRotation(RpcHandler.Office office, RpcClient calls, Host host) {
         this.self = office.consensus().seat().self().node();
         this.swarm = office.swarm();
         this.roots = office.registrar().roots();
@@ -202,7 +202,8 @@ final class RootRotation implements Closeable {
         if (own.isPresent() && own.get().isOf(root)) {
             return own;
         }
-        byte[] request = new ByteWriter().constant(Calls.ROOT_KEY).text(root).toBytes();
+        byte[] request =
+                new ByteWriter().constant(RpcMethod.ROOT_KEY).text(root).toBytes();
         for (InetSocketAddress manager : book.others(self)) {
             try {
                 RootAuthority fetched = RootAuthority.read(

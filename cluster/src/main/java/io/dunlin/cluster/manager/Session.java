@@ -2,9 +2,9 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.rpc.CallLinks;
-import io.dunlin.cluster.rpc.Calls;
 import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RpcClient;
+import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
@@ -30,7 +30,7 @@ final class Session implements Closeable {
     private final Host host;
     private final Duration patience;
     private final Requests requests;
-    private final CallLinks calls;
+    private final RpcClient calls;
     private final Set<InetSocketAddress> failing = ConcurrentHashMap.newKeySet();
 
     /**
@@ -50,7 +50,7 @@ final class Session implements Closeable {
         this.host = host;
         this.patience = patience;
         this.requests = new Requests(node, host.clock());
-        this.calls = new CallLinks(tls, host.nanoClock());
+        this.calls = new RpcClient(tls, host.nanoClock());
     }
 
     /**
@@ -61,8 +61,10 @@ final class Session implements Closeable {
      */
     Outcome change(Command command) throws IOException {
         Request request = requests.next(command);
-        byte[] question =
-                new ByteWriter().constant(Calls.DECIDE).raw(request.toBytes()).toBytes();
+        byte[] question = new ByteWriter()
+                .constant(RpcMethod.DECIDE)
+                .raw(request.toBytes())
+                .toBytes();
         try {
             return Outcome.read(ask(question, patience));
         } finally {

@@ -24,13 +24,13 @@ public interface SwarmPart {
     String node();
 
     /** What this node has heard last; empty until it has heard from a manager for the first time. */
-    Optional<News> news();
+    Optional<Assignments> news();
 
     /** Adds a listener. It hears at once what this node knows, and later each change, on a thread that must not wait for this node. */
-    void listen(Consumer<News> listener);
+    void listen(Consumer<Assignments> listener);
 
     /** Removes a listener. */
-    void ignore(Consumer<News> listener);
+    void ignore(Consumer<Assignments> listener);
 
     /**
      * Waits for news.
@@ -38,9 +38,9 @@ public interface SwarmPart {
      * @param isSo what they have to say
      * @throws IOException if that does not come in time
      */
-    default News await(Predicate<News> isSo, Duration limit) throws IOException {
-        var found = new CompletableFuture<News>();
-        Consumer<News> listener = news -> {
+    default Assignments await(Predicate<Assignments> isSo, Duration limit) throws IOException {
+        var found = new CompletableFuture<Assignments>();
+        Consumer<Assignments> listener = news -> {
             if (isSo.test(news)) {
                 found.complete(news);
             }

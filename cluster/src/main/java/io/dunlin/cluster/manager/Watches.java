@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Nodes that wait for news. For the thread that the state belongs to. */
 final class Watches {
-    private final Function<NodeView, News> news;
+    private final Function<NodeView, Assignments> news;
     private final Map<String, Watch> waiting = new HashMap<>();
 
     /** Questions to nodes that go with their next news. */
@@ -39,20 +39,20 @@ final class Watches {
             NodeView known,
             boolean wantsAllocations,
             Optional<List<NetworkAllocations>> allocations,
-            CompletableFuture<News> answer) {}
+            CompletableFuture<Assignments> answer) {}
 
     /** @param news what a node is told beside its view */
-    Watches(Function<NodeView, News> news) {
+    Watches(Function<NodeView, Assignments> news) {
         this.news = news;
     }
 
     /**
      * What a node has to know, as soon as that is not what it knows. Fails for a node that this manager has not heard of: one that has just joined asks another manager, or later.
      *
-     * @param known {@linkplain News#digest() digest} of what it has; empty: nothing
+     * @param known {@linkplain Assignments#digest() digest} of what it has; empty: nothing
      * @param wantsAllocations whether the node's version can read allocations
      */
-    CompletableFuture<News> next(ClusterState state, String node, byte[] known, boolean wantsAllocations) {
+    CompletableFuture<Assignments> next(ClusterState state, String node, byte[] known, boolean wantsAllocations) {
         asked.merge(node, 1L, Long::sum);
         if (state.node(node).isEmpty()) {
             return CompletableFuture.failedFuture(new IOException("this manager does not know node " + node));
@@ -60,7 +60,7 @@ final class Watches {
         NodeView unchanged = unchangedViews.remove(node);
         NodeView now = unchanged != null ? unchanged : Views.of(state, node);
         Optional<List<NetworkAllocations>> allocations = wantsAllocations ? cache.of(state, now) : Optional.empty();
-        if (!Arrays.equals(known, News.digest(now, allocations))) {
+        if (!Arrays.equals(known, Assignments.digest(now, allocations))) {
             return CompletableFuture.completedFuture(news.apply(now).with(allocations));
         }
         var watch = new Watch(now, wantsAllocations, allocations, new CompletableFuture<>());
@@ -72,7 +72,7 @@ final class Watches {
     }
 
     /** The same for a node of version 0.2.0, which cannot read allocations. */
-    CompletableFuture<News> next(ClusterState state, String node, byte[] known) {
+    CompletableFuture<Assignments> next(ClusterState state, String node, byte[] known) {
         return next(state, node, known, false);
     }
 

@@ -8,9 +8,9 @@ import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.Untrusted;
 import io.dunlin.cluster.manager.Joining.Member;
 import io.dunlin.cluster.raft.DiskFiles;
-import io.dunlin.cluster.rpc.Calls;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -61,7 +61,7 @@ public final class Worker implements Closeable {
 
     private final Session session;
     private final Thread follower;
-    private volatile Optional<News> news;
+    private volatile Optional<Assignments> news;
     private volatile String renewalTrouble = "";
     private volatile UnaryOperator<byte[]> answers = _ -> new byte[0];
     private byte[] delivered = new byte[0]; // the news that the listener got last; confined to the follower
@@ -74,9 +74,10 @@ public final class Worker implements Closeable {
      * @param patience how long a change may take
      * @param listener hears what this node has to know, on a thread of the worker's, whenever it has changed
      */
-    public record Setup(Path directory, AddressBook book, Host host, Duration patience, Consumer<News> listener) {}
+    public record Setup(
+            Path directory, AddressBook book, Host host, Duration patience, Consumer<Assignments> listener) {}
 
-    private Worker(Setup setup, WorkerFiles files, WorkerCredentials credentials, Optional<News> news) {
+    private Worker(Setup setup, WorkerFiles files, WorkerCredentials credentials, Optional<Assignments> news) {
         this.setup = setup;
         this.files = files;
         this.credentials = credentials;
@@ -115,7 +116,7 @@ public final class Worker implements Closeable {
     public static Worker resume(Setup setup) throws IOException {
         var files = new WorkerFiles(setup.directory(), setup.host());
         WorkerCredentials credentials = WorkerCredentials.load(files, setup.host());
-        Optional<News> kept = files.read(NEWS).flatMap(Worker::readNews);
+        Optional<Assignments> kept = files.read(NEWS).flatMap(Worker::readNews);
         files.read(MANAGERS).ifPresent(bytes -> {
             try {
                 setup.book().learn(new ByteReader(bytes));
@@ -129,9 +130,9 @@ public final class Worker implements Closeable {
         return worker;
     }
 
-    private static Optional<News> readNews(byte[] bytes) {
+    private static Optional<Assignments> readNews(byte[] bytes) {
         try {
-            return Optional.of(News.read(bytes));
+            return Optional.of(Assignments.read(bytes));
         } catch (MalformedBytes e) {
             return Optional.empty(); // Damaged, or of another version: the managers send it again.
         }
@@ -201,13 +202,13 @@ public final class Worker implements Closeable {
     }
 
     /** What this node has heard last; empty until it has heard from a manager for the first time. */
-    public Optional<News> news() {
+    public Optional<Assignments> news() {
         return news;
     }
 
     /** What this node knows of its swarm. */
     public Optional<NodeView> view() {
-        return news.map(News::view);
+        return news.map(Assignments::view);
     }
 
     /**
@@ -238,21 +239,24 @@ public final class Worker implements Closeable {
      * @throws io.dunlin.cluster.rpc.Refused if there is none
      */
     public NetworkEntry network(String name) throws IOException {
-        byte[] question = new ByteWriter().constant(Calls.FIND).text(name).toBytes();
+        byte[] question = new ByteWriter().constant(RpcMethod.FIND).text(name).toBytes();
         return NetworkEntry.read(session.ask(question, setup.patience()));
     }
 
     /** Asks for the content of a secret that a task of this node gets. */
     byte[] secret(String name) throws IOException {
-        long since = news().map(News::index).orElse(0L);
-        byte[] question =
-                new ByteWriter().constant(Calls.SECRET).number(since).text(name).toBytes();
+        long since = news().map(Assignments::index).orElse(0L);
+        byte[] question = new ByteWriter()
+                .constant(RpcMethod.SECRET)
+                .number(since)
+                .text(name)
+                .toBytes();
         return session.ask(question, setup.patience()).raw();
     }
 
     /** Whether other managers may still need the vote that this node had from a seat. */
     boolean isNeeded(int seat) throws IOException {
-        byte[] question = new ByteWriter().constant(Calls.NEED).small(seat).toBytes();
+        byte[] question = new ByteWriter().constant(RpcMethod.NEED).small(seat).toBytes();
         return session.ask(question, setup.patience()).flag();
     }
 
@@ -317,8 +321,8 @@ public final class Worker implements Closeable {
 
     private byte[] watch(byte[] knownDigest) {
         return new ByteWriter()
-                .constant(Calls.WATCH)
-                .number(news.map(News::index).orElse(0L))
+                .constant(RpcMethod.WATCH)
+                .number(news.map(Assignments::index).orElse(0L))
                 .raw(knownDigest)
                 .number(life)
                 .flag(true) // asks for allocations; managers of 0.2.0 ignore it
@@ -327,7 +331,7 @@ public final class Worker implements Closeable {
 
     /** @param mayWait whether to wait for a change; otherwise the manager answers at once, with the whole view */
     private void hear(boolean mayWait) throws IOException {
-        byte[] known = news.filter(_ -> mayWait).map(News::digest).orElse(new byte[0]);
+        byte[] known = news.filter(_ -> mayWait).map(Assignments::digest).orElse(new byte[0]);
         ByteReader answer = session.askOnce(watch(known), PATIENCE);
         byte[] told = answer.raw();
         setup.book().learn(answer);
@@ -336,11 +340,11 @@ public final class Worker implements Closeable {
             answer.all(ByteReader::raw).forEach(this::answer);
         }
         if (told.length > 0) {
-            adopt(News.read(told, news));
+            adopt(Assignments.read(told, news));
         }
     }
 
-    private void adopt(News now) throws IOException {
+    private void adopt(Assignments now) throws IOException {
         byte[] bytes = now.toBytes();
         if (!Arrays.equals(bytes, delivered)) {
             files.writeEventually(NEWS, bytes);
@@ -363,7 +367,7 @@ public final class Worker implements Closeable {
                 var in = new ByteReader(errand);
                 long number = in.number();
                 byte[] answer = new ByteWriter()
-                        .constant(Calls.RETURN)
+                        .constant(RpcMethod.RETURN)
                         .number(number)
                         .raw(answers.apply(in.raw()))
                         .toBytes();

@@ -23,7 +23,7 @@ public final class DamagedLog extends IOException {
         return file;
     }
 
-    /** Whether the finding concerns the vote, which {@link Survivor#takeOver} can do without. */
+    /** Whether the finding concerns the vote, which {@link ForceNewCluster#takeOver} can do without. */
     public boolean isOfVote() {
         return file.equals(Vote.FILE);
     }

@@ -65,7 +65,7 @@ final class RaftMember implements RaftNodeExecutor {
         this.machine = machine;
         this.ended = ended;
         this.store = new ManagerStore(around.files(), seat.swarm(), limits.retainedBytes());
-        var seats = new Seats(machine::state, around.clock());
+        var seats = new VoterReconciler(machine::state, around.clock());
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
                 .setGroupId(seat.group())
                 .setConfig(limits.config())

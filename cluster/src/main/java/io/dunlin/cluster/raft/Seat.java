@@ -9,7 +9,7 @@ import java.util.List;
  * A manager's place among those that decide together.
  *
  * @param swarm its id
- * @param founder the manager that began, alone; the others were added one by one. Where one has to {@linkplain Survivor go on alone}, it begins anew
+ * @param founder the manager that began, alone; the others were added one by one. Where one has to {@linkplain ForceNewCluster go on alone}, it begins anew
  */
 public record Seat(String swarm, Peer founder, Peer self) {
     /** What tells these managers' messages from those of others, who may have the same members. */

@@ -35,7 +35,7 @@ final class StoredLog {
     /** From an index on entries hold no more: another leader had others there. */
     private static final int CUT = 2;
 
-    private final Journal journal;
+    private final WriteAheadLog journal;
     private final @Nullable SnapshotEntry snapshot;
     private final Watermark watermark;
     private final NavigableMap<Long, Long> offsets = new TreeMap<>();
@@ -45,9 +45,9 @@ final class StoredLog {
     /** @throws DamagedLog if a file is damaged, or entries are missing */
     StoredLog(ManagerFiles files) throws IOException {
         this.snapshot =
-                Journal.single(files, SNAPSHOT, StoredLog::parseSnapshot).orElse(null);
+                WriteAheadLog.single(files, SNAPSHOT, StoredLog::parseSnapshot).orElse(null);
         this.watermark = Watermark.read(files);
-        this.journal = new Journal(files, LOG);
+        this.journal = new WriteAheadLog(files, LOG);
         this.end = journal.scan(this::index);
         offsets.headMap(snapshotIndex(), true).clear();
         memberships.headMap(snapshotIndex(), true).clear();
@@ -60,15 +60,15 @@ final class StoredLog {
     static byte[] entryRecord(LogEntry entry) {
         var out = new ByteWriter().small(ENTRY);
         Entries.write(out, entry);
-        return Journal.record(out.toBytes());
+        return WriteAheadLog.record(out.toBytes());
     }
 
     static byte[] cutRecord(long index) {
-        return Journal.record(new ByteWriter().small(CUT).number(index).toBytes());
+        return WriteAheadLog.record(new ByteWriter().small(CUT).number(index).toBytes());
     }
 
     static byte[] snapshotRecord(Collection<SnapshotChunk> chunks) {
-        return Journal.record(new ByteWriter().all(chunks, Entries::write).toBytes());
+        return WriteAheadLog.record(new ByteWriter().all(chunks, Entries::write).toBytes());
     }
 
     private static SnapshotEntry parseSnapshot(ByteReader in) {
@@ -91,7 +91,7 @@ final class StoredLog {
     }
 
     private void index(long offset, byte[] record) throws DamagedLog {
-        Change change = Journal.parse(LOG, record, Change::parse);
+        Change change = WriteAheadLog.parse(LOG, record, Change::parse);
         offsets.tailMap(change.index()).clear();
         memberships.tailMap(change.index()).clear();
         LogEntry entry = change.entry();
@@ -175,8 +175,8 @@ final class StoredLog {
     }
 
     private LogEntry entryAt(long offset) throws IOException {
-        return Objects.requireNonNull(
-                Journal.parse(LOG, journal.recordAt(offset), Change::parse).entry());
+        return Objects.requireNonNull(WriteAheadLog.parse(LOG, journal.recordAt(offset), Change::parse)
+                .entry());
     }
 
     List<LogEntry> entriesAfter(long index) throws IOException {
@@ -217,7 +217,7 @@ final class StoredLog {
                     ? ClusterState.empty()
                     : ClusterState.read((byte[]) Entries.chunk(snapshot).getOperation());
         } catch (MalformedBytes e) {
-            throw Journal.unreadable(SNAPSHOT, e);
+            throw WriteAheadLog.unreadable(SNAPSHOT, e);
         }
     }
 

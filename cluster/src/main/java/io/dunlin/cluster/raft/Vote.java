@@ -24,7 +24,7 @@ record Vote(
      * @throws DamagedLog if the file is damaged, or is missing although there is a log
      */
     static Optional<Vote> read(ManagerFiles files) throws IOException {
-        Optional<Vote> vote = Journal.single(files, FILE, Vote::parse);
+        Optional<Vote> vote = WriteAheadLog.single(files, FILE, Vote::parse);
         if (vote.isEmpty() && files.size(StoredLog.LOG) + files.size(StoredLog.SNAPSHOT) > 0) {
             throw new DamagedLog(FILE, "is missing");
         }
@@ -57,7 +57,7 @@ record Vote(
             Peer.write(out, votedFor);
         }
         Entries.write(out, initial);
-        files.replace(FILE, Journal.record(out.toBytes()));
+        files.replace(FILE, WriteAheadLog.record(out.toBytes()));
     }
 
     Seat seat() {

@@ -18,7 +18,7 @@ record Watermark(long durable, long committed) {
     /** Returns {@link #NONE} for the files of a version that kept no watermark, and for one that a power failure has torn. */
     static Watermark read(ManagerFiles files) throws IOException {
         try {
-            return Journal.single(files, FILE, in -> new Watermark(in.number(), in.number()))
+            return WriteAheadLog.single(files, FILE, in -> new Watermark(in.number(), in.number()))
                     .orElse(NONE);
         } catch (DamagedLog e) {
             return NONE; // It holds nothing that the log does not, and the next flush writes it again.
@@ -30,6 +30,7 @@ record Watermark(long durable, long committed) {
     }
 
     private byte[] toRecord() {
-        return Journal.record(new ByteWriter().number(durable).number(committed).toBytes());
+        return WriteAheadLog.record(
+                new ByteWriter().number(durable).number(committed).toBytes());
     }
 }

@@ -38,7 +38,7 @@ final class Quotas {
     private final Duration timeout;
     private final Semaphore workerBytes = new Semaphore(BYTES_OF_ALL_WORKERS);
     private final Semaphore managerBytes = new Semaphore(Link.MOST_BYTES);
-    private final Map<Gate.Client, Share> shares = new HashMap<>(); // guarded by this
+    private final Map<RpcServer.Client, Share> shares = new HashMap<>(); // guarded by this
     private int sharedConnections; // guarded by this
 
     /** What one node holds. */
@@ -62,7 +62,7 @@ final class Quotas {
      *
      * @throws IOException if the node is at its limit and all of its connections are busy
      */
-    synchronized Ticket admit(Gate.Client client, Closeable connection) throws IOException {
+    synchronized Ticket admit(RpcServer.Client client, Closeable connection) throws IOException {
         Share share =
                 shares.computeIfAbsent(client, _ -> new Share(client.isManager() ? Link.MOST_BYTES : BYTES_PER_WORKER));
         if (isFull(client, share.connections.size())) {
@@ -81,12 +81,12 @@ final class Quotas {
         return ticket;
     }
 
-    private boolean isFull(Gate.Client client, int open) {
+    private boolean isFull(RpcServer.Client client, int open) {
         return open >= (client.isManager() ? MAX_CONNECTIONS_PER_MANAGER : MAX_CONNECTIONS_PER_WORKER)
                 || isShared(client, open) && sharedConnections >= MAX_SHARED_CONNECTIONS;
     }
 
-    private static boolean isShared(Gate.Client client, int others) {
+    private static boolean isShared(RpcServer.Client client, int others) {
         return !client.isManager() && others >= RESERVED_CONNECTIONS;
     }
 
@@ -99,13 +99,13 @@ final class Quotas {
 
     /** One admitted connection. Its methods are for the thread that serves it. */
     final class Ticket implements AutoCloseable {
-        private final Gate.Client client;
+        private final RpcServer.Client client;
         private final Share share;
         private final Closeable connection;
         private volatile boolean isBusy;
         private int reserved;
 
-        private Ticket(Gate.Client client, Share share, Closeable connection) {
+        private Ticket(RpcServer.Client client, Share share, Closeable connection) {
             this.client = client;
             this.share = share;
             this.connection = connection;

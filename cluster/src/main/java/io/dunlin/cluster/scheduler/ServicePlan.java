@@ -26,7 +26,7 @@ final class ServicePlan {
     private final Observed observed;
 
     /** By slot, or by node where the service runs on every one. */
-    private final Map<String, Seat> seats = new TreeMap<>();
+    private final Map<String, Slot> seats = new TreeMap<>();
 
     final List<TaskEntry> begun = new ArrayList<>();
     final List<String> ended = new ArrayList<>();
@@ -48,7 +48,7 @@ final class ServicePlan {
         this.candidates = candidates;
         this.observed = observed;
         for (TaskEntry task : tasks) {
-            Seat seat = seats.computeIfAbsent(key(task), _ -> new Seat(task.slot()));
+            Slot seat = seats.computeIfAbsent(key(task), _ -> new Slot(task.slot()));
             if (task.isWanted()) {
                 seat.tasks.add(task);
             } else {
@@ -59,7 +59,7 @@ final class ServicePlan {
                 }
             }
         }
-        seats.values().forEach(Seat::sort);
+        seats.values().forEach(Slot::sort);
         seats.values().removeIf(seat -> seat.isEmpty() && !seat.isEnding);
     }
 
@@ -86,7 +86,7 @@ final class ServicePlan {
     }
 
     /** Finds the task that runs what is wanted now, where it can stay. */
-    private Optional<TaskEntry> current(Seat seat) {
+    private Optional<TaskEntry> current(Slot seat) {
         return seat.tasks.stream()
                 .filter(this::isCurrent)
                 .filter(this::isWellPlaced)
@@ -101,7 +101,7 @@ final class ServicePlan {
 
     /** Ends what has a successor that runs, and what is too much. The rest is counted on its nodes. */
     void tidy() {
-        for (Seat seat : seats.values()) {
+        for (Slot seat : seats.values()) {
             Optional<TaskEntry> kept = current(seat);
             boolean isTaken = kept.filter(TaskEntry::isRunning).isPresent();
             endAll(
@@ -111,7 +111,7 @@ final class ServicePlan {
                                     || kept.isPresent() && isCurrent(task) && isWellPlaced(task)
                                     || isUseless(task)));
         }
-        for (Seat seat : seats.values()) {
+        for (Slot seat : seats.values()) {
             seat.tasks.forEach(task -> countOn(task).ifPresent(node -> node.add(service, wanted)));
         }
         if (!wanted.isOnEveryNode()) {
@@ -128,7 +128,7 @@ final class ServicePlan {
         boolean isEnded(TaskEntry task);
     }
 
-    private void endAll(Seat seat, Choosing which) {
+    private void endAll(Slot seat, Choosing which) {
         for (TaskEntry task : List.copyOf(seat.tasks)) {
             if (which.isEnded(task)) {
                 seat.tasks.remove(task);
@@ -143,11 +143,11 @@ final class ServicePlan {
     }
 
     private void endSurplus() {
-        List<Seat> taken = new ArrayList<>(
+        List<Slot> taken = new ArrayList<>(
                 seats.values().stream().filter(seat -> !seat.isEmpty()).toList());
         while (taken.size() > wanted.replicas()) {
-            Seat least = taken.stream()
-                    .max(Comparator.comparingInt((Seat seat) -> isLost(seat.tasks.getFirst()) ? 1 : 0)
+            Slot least = taken.stream()
+                    .max(Comparator.comparingInt((Slot seat) -> isLost(seat.tasks.getFirst()) ? 1 : 0)
                             .thenComparingInt(seat -> tasksBeside(seat, true))
                             .thenComparingInt(seat -> tasksBeside(seat, false))
                             .thenComparingInt(seat -> seat.slot))
@@ -158,7 +158,7 @@ final class ServicePlan {
         }
     }
 
-    private int tasksBeside(Seat seat, boolean isOfService) {
+    private int tasksBeside(Slot seat, boolean isOfService) {
         return countOn(seat.tasks.getFirst())
                 .map(node -> isOfService ? node.tasksOf(service) : node.tasks())
                 .orElse(0);
@@ -182,7 +182,7 @@ final class ServicePlan {
 
     /** Begins what is missing, and exchanges what is outdated. */
     void complete(Supplier<String> ids) {
-        var choice = new Choice(service, wanted, candidates.values());
+        var choice = new NodeSelector(service, wanted, candidates.values());
         replaceMisplaced(choice, ids);
         if (wanted.isOnEveryNode()) {
             completeNodes(ids);
@@ -202,7 +202,7 @@ final class ServicePlan {
         }
     }
 
-    private void completeSlots(Choice choice, Supplier<String> ids) {
+    private void completeSlots(NodeSelector choice, Supplier<String> ids) {
         Set<Integer> slots = new HashSet<>();
         seats.values().forEach(seat -> slots.add(seat.slot));
         int missing = wanted.replicas() - seats.size();
@@ -225,8 +225,8 @@ final class ServicePlan {
     }
 
     /** Finds other nodes for tasks whose own are lost, drained or no longer fit. What still runs there goes on until its successor runs. */
-    private void replaceMisplaced(Choice choice, Supplier<String> ids) {
-        for (Seat seat : seats.values()) {
+    private void replaceMisplaced(NodeSelector choice, Supplier<String> ids) {
+        for (Slot seat : seats.values()) {
             if (wanted.isOnEveryNode() || seat.isEmpty() || seat.tasks.stream().anyMatch(this::isWellPlaced)) {
                 continue;
             }
@@ -244,8 +244,8 @@ final class ServicePlan {
         return countOn(task).filter(Candidate::isDrained).isPresent() && !isLost(task);
     }
 
-    private void exchange(Choice choice, Supplier<String> ids) {
-        List<Seat> outdated = seats.values().stream()
+    private void exchange(NodeSelector choice, Supplier<String> ids) {
+        List<Slot> outdated = seats.values().stream()
                 .filter(seat -> !seat.isEmpty()
                         && current(seat).isEmpty()
                         && seat.tasks.stream().anyMatch(this::isWellPlaced))
@@ -257,7 +257,7 @@ final class ServicePlan {
         long busy = begun.size()
                 + seats.values().stream().filter(this::isBeingExchanged).count();
         long free = atATime == 0 ? outdated.size() : atATime - busy;
-        for (Seat seat : outdated) {
+        for (Slot seat : outdated) {
             if (free <= 0) {
                 return;
             }
@@ -282,13 +282,13 @@ final class ServicePlan {
         }
     }
 
-    private Optional<Candidate> sameNode(Seat seat) {
+    private Optional<Candidate> sameNode(Slot seat) {
         return countOn(seat.tasks.getFirst())
                 .filter(node -> node.refusal(service, wanted).isEmpty());
     }
 
     /** Whether the next exchange has to wait for this one. */
-    private boolean isBeingExchanged(Seat seat) {
+    private boolean isBeingExchanged(Slot seat) {
         if (seat.isEmpty()) {
             return seat.isEnding;
         }

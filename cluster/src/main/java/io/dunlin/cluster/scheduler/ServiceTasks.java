@@ -29,7 +29,7 @@ public record ServiceTasks(
         List<String> spread,
         Resources reserved,
         int mostOnNode,
-        Renewal renewal) {
+        UpdateConfig renewal) {
     public static final int ON_EVERY_NODE = -1;
 
     /** More than a swarm runs, and less than what would fill the managers' memory by a slip of the hand. */
@@ -68,10 +68,10 @@ public record ServiceTasks(
      * @param isStartFirst whether the new task runs before the one that it replaces ends
      * @param isTakenBack whether the service goes back to what it ran before once a new task fails. Otherwise the exchange stands still
      */
-    public record Renewal(int atATime, Duration pause, boolean isStartFirst, boolean isTakenBack) {
-        public static final Renewal DEFAULT = new Renewal(1, Duration.ZERO, false, false);
+    public record UpdateConfig(int atATime, Duration pause, boolean isStartFirst, boolean isTakenBack) {
+        public static final UpdateConfig DEFAULT = new UpdateConfig(1, Duration.ZERO, false, false);
 
-        public Renewal {
+        public UpdateConfig {
             if (atATime < 0 || pause.isNegative()) {
                 throw new IllegalArgumentException(
                         "the update parallelism and delay must not be negative: " + atATime + ", " + pause);
@@ -94,7 +94,7 @@ public record ServiceTasks(
 
     /** Returns some tasks on whichever nodes. */
     public static ServiceTasks of(String kind, String run, int replicas) {
-        return new ServiceTasks(run, kind, replicas, List.of(), List.of(), Resources.NONE, 0, Renewal.DEFAULT);
+        return new ServiceTasks(run, kind, replicas, List.of(), List.of(), Resources.NONE, 0, UpdateConfig.DEFAULT);
     }
 
     private ServiceTasks run(String other) {
@@ -141,7 +141,7 @@ public record ServiceTasks(
                 lines(settings, SPREAD),
                 new Resources(number(settings, CPUS), number(settings, MEMORY)),
                 (int) number(settings, MOST_ON_NODE),
-                new Renewal(
+                new UpdateConfig(
                         (int) number(settings, AT_A_TIME),
                         Duration.ofMillis(number(settings, PAUSE)),
                         settings.containsKey(START_FIRST),

@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Test;
 /** How the allocations of a network get from a manager to its nodes. */
 class AllocationUpdatesTest {
     private final ClusterState state = ClusterState.empty();
-    private final Watches watches = new Watches(view -> new News(0, view, List.of()));
+    private final Watches watches = new Watches(view -> new Assignments(0, view, List.of()));
     private long number;
 
     /** A node that long-polls as {@link Worker} does. */
     private final class Follower {
         final String id;
-        Optional<News> news = Optional.empty();
-        CompletableFuture<News> answer;
+        Optional<Assignments> news = Optional.empty();
+        CompletableFuture<Assignments> answer;
         int lastUpdateBytes;
 
         Follower(String id) {
@@ -46,9 +46,10 @@ class AllocationUpdatesTest {
 
         void catchUp() {
             while (answer.isDone()) {
-                byte[] update = answer.join().toBytes(news.map(News::digest).orElse(new byte[0]));
+                byte[] update =
+                        answer.join().toBytes(news.map(Assignments::digest).orElse(new byte[0]));
                 lastUpdateBytes = update.length;
-                news = Optional.of(News.read(update, news));
+                news = Optional.of(Assignments.read(update, news));
                 answer = watches.next(state, id, news.get().digest(), true);
             }
         }
@@ -153,9 +154,9 @@ class AllocationUpdatesTest {
         var follower = new Follower("w0");
         attach("w1", "second");
         follower.catchUp();
-        News news = follower.news.orElseThrow();
+        Assignments news = follower.news.orElseThrow();
 
-        News restored = News.read(news.toBytes());
+        Assignments restored = Assignments.read(news.toBytes());
         assertThat(restored.view()).isEqualTo(news.view());
         assertThat(restored.allocations().orElseThrow().getFirst().entries()).isEqualTo(follower.entries());
     }
@@ -170,7 +171,7 @@ class AllocationUpdatesTest {
         assertThat(watches.next(state, "w0", new byte[0], false).join().toBytes(new byte[0]))
                 .isEqualTo(released);
 
-        CompletableFuture<News> waiting =
+        CompletableFuture<Assignments> waiting =
                 watches.next(state, "w0", Views.of(state, "w0").digest(), false);
         attach("w1", "second");
         assertThat(waiting).isNotDone();

@@ -12,8 +12,8 @@ import io.dunlin.cluster.identity.RootAuthority;
 import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.Tls;
-import io.dunlin.cluster.rpc.Calls;
 import io.dunlin.cluster.rpc.Link;
+import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -121,18 +121,22 @@ class FormerManagerTest {
     }
 
     private static ByteWriter watch() {
-        return new ByteWriter().constant(Calls.WATCH).number(0).raw(new byte[0]).number(1);
+        return new ByteWriter()
+                .constant(RpcMethod.WATCH)
+                .number(0)
+                .raw(new byte[0])
+                .number(1);
     }
 
     private void assertLockedOut(Credentials own) throws GeneralSecurityException {
         String newRoot = read(first, ClusterState::roots).getLast();
         for (ByteWriter request : List.of(
-                new ByteWriter().constant(Calls.ROOT_KEY).text(newRoot),
-                new ByteWriter().constant(Calls.RENEW).raw(Keys.request(own.keys())),
-                new ByteWriter().constant(Calls.AGREE).small(0),
+                new ByteWriter().constant(RpcMethod.ROOT_KEY).text(newRoot),
+                new ByteWriter().constant(RpcMethod.RENEW).raw(Keys.request(own.keys())),
+                new ByteWriter().constant(RpcMethod.AGREE).small(0),
                 watch())) {
             assertThatThrownBy(() -> call(own, request))
-                    .as(own.subject() + " calls " + new ByteReader(request.toBytes()).constant(Calls.class))
+                    .as(own.subject() + " calls " + new ByteReader(request.toBytes()).constant(RpcMethod.class))
                     .isInstanceOf(IOException.class);
         }
     }
@@ -161,7 +165,7 @@ class FormerManagerTest {
         offline.close();
 
         try (Link early = connect(underOldRoot(offline.node(), Role.MANAGER))) {
-            var _ = early.call(new ByteWriter().constant(Calls.PING).toBytes(), TIMEOUT);
+            var _ = early.call(new ByteWriter().constant(RpcMethod.PING).toBytes(), TIMEOUT);
             first.requireManager().replaceRoot();
             assertThatThrownBy(() -> early.call(watch().toBytes(), TIMEOUT))
                     .hasMessageContaining("a key that the swarm does not know");
@@ -207,7 +211,7 @@ class FormerManagerTest {
         awaitOnly(offline);
         String newRoot = read(first, ClusterState::nextRoot);
         assertThatThrownBy(() ->
-                        call(kept, new ByteWriter().constant(Calls.ROOT_KEY).text(newRoot)))
+                        call(kept, new ByteWriter().constant(RpcMethod.ROOT_KEY).text(newRoot)))
                 .isInstanceOf(IOException.class);
         assertThat(Joining.renew(kept, first.requireManager().address(), random, Clock.systemUTC())
                         .isManager())
@@ -304,7 +308,7 @@ class FormerManagerTest {
         assertLockedOut(underOldRoot(worker.node(), Role.WORKER));
         KeyPair keys = Keys.make(random);
         Admission admission = Admission.read(
-                call(legacy, new ByteWriter().constant(Calls.RENEW).raw(Keys.request(keys))));
+                call(legacy, new ByteWriter().constant(RpcMethod.RENEW).raw(Keys.request(keys))));
         var _ = call(Credentials.of(keys, admission.certificate, admission.roots), watch());
         awaitNewRoot(first);
     }

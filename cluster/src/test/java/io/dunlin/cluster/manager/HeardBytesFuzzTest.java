@@ -52,7 +52,7 @@ class HeardBytesFuzzTest {
 
     @FuzzTest(maxDuration = "30s")
     void anyBytesAreNewsOrNone(byte[] bytes) {
-        read(bytes, each -> News.read(each).toBytes())
+        read(bytes, each -> Assignments.read(each).toBytes())
                 .ifPresent(same -> assertThat(same).isEqualTo(bytes));
     }
 

@@ -9,8 +9,8 @@ import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.identity.Untrusted;
 import io.dunlin.cluster.manager.Joining.Member;
-import io.dunlin.cluster.rpc.Gate;
 import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RpcServer;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Command.CreateNetwork;
@@ -205,9 +205,10 @@ class ManagerTest {
         JoinToken token = swarm.managers.getFirst().token(Role.MANAGER);
         Member worker = swarm.join(swarm.managers.getFirst().token(Role.WORKER), "w1");
         SSLContext tls = Tls.of(worker.credentials(), Clock.systemUTC());
-        try (Gate gate = Gate.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> tls, () -> {
-            throw new AssertionError("somebody trusts it");
-        })) {
+        try (RpcServer gate =
+                RpcServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> tls, () -> {
+                    throw new AssertionError("somebody trusts it");
+                })) {
             assertThatThrownBy(() ->
                             Joining.join(token, gate.address(), "w2", Keys.make(new SecureRandom()), Clock.systemUTC()))
                     .isInstanceOf(Untrusted.class)

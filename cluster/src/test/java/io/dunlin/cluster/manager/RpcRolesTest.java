@@ -10,9 +10,9 @@ import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.manager.Joining.Member;
-import io.dunlin.cluster.rpc.Calls;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -102,7 +102,7 @@ class RpcRolesTest {
 
     private byte[] joinRequest(JoinToken token, KeyPair keys) throws GeneralSecurityException {
         return new ByteWriter()
-                .constant(Calls.JOIN)
+                .constant(RpcMethod.JOIN)
                 .text(token.text())
                 .raw(Keys.request(keys))
                 .text("new")
@@ -111,7 +111,7 @@ class RpcRolesTest {
     }
 
     /** Returns a well-formed request, so that only authorization can stop it. */
-    private byte[] request(Calls call, Optional<Credentials> caller) throws IOException, GeneralSecurityException {
+    private byte[] request(RpcMethod call, Optional<Credentials> caller) throws IOException, GeneralSecurityException {
         String node = caller.map(own -> own.subject().node()).orElse("nobody");
         KeyPair keys = caller.isPresent() ? caller.get().keys() : Keys.make(random);
         var out = new ByteWriter().constant(call);
@@ -131,7 +131,8 @@ class RpcRolesTest {
         return request.toBytes();
     }
 
-    private boolean isServed(Calls call, Optional<Credentials> caller) throws IOException, GeneralSecurityException {
+    private boolean isServed(RpcMethod call, Optional<Credentials> caller)
+            throws IOException, GeneralSecurityException {
         byte[] request = request(call, caller);
         Link link = connect(caller);
         try (link) {
@@ -160,11 +161,11 @@ class RpcRolesTest {
         callers.put("removed", Optional.of(removed.credentials()));
         callers.put("removed-manager", Optional.of(removedManager.credentials()));
         for (Member former : List.of(demoted, removedManager)) {
-            await(() -> !isServed(former, Calls.AGREE)); // until Raft's membership has followed
+            await(() -> !isServed(former, RpcMethod.AGREE)); // until Raft's membership has followed
         }
 
         var table = new StringBuilder();
-        for (Calls call : Calls.values()) {
+        for (RpcMethod call : RpcMethod.values()) {
             table.append(call);
             for (Map.Entry<String, Optional<Credentials>> caller : callers.entrySet()) {
                 if (isServed(call, caller.getValue())) {
@@ -176,7 +177,7 @@ class RpcRolesTest {
         assertThat(table).hasToString(TABLE);
     }
 
-    private boolean isServed(Member caller, Calls call) {
+    private boolean isServed(Member caller, RpcMethod call) {
         try {
             return isServed(call, Optional.of(caller.credentials()));
         } catch (IOException | GeneralSecurityException e) {
@@ -190,14 +191,14 @@ class RpcRolesTest {
         Optional<Credentials> caller = Optional.of(other.credentials());
         try (Link first = connect(caller);
                 Link second = connect(caller)) {
-            first.call(request(Calls.CARRY, caller), TIMEOUT).end();
-            var _ = second.call(request(Calls.NEED, caller), TIMEOUT);
+            first.call(request(RpcMethod.CARRY, caller), TIMEOUT).end();
+            var _ = second.call(request(RpcMethod.NEED, caller), TIMEOUT);
 
             commit(new Command.SetRole(id(other), Role.WORKER));
-            assertThatThrownBy(() -> first.call(request(Calls.CARRY, caller), TIMEOUT))
+            assertThatThrownBy(() -> first.call(request(RpcMethod.CARRY, caller), TIMEOUT))
                     .isInstanceOf(IOException.class);
             commit(new Command.RemoveNode(id(other), false));
-            assertThatThrownBy(() -> second.call(request(Calls.NEED, caller), TIMEOUT))
+            assertThatThrownBy(() -> second.call(request(RpcMethod.NEED, caller), TIMEOUT))
                     .hasMessageContaining("was removed");
         }
     }
@@ -208,7 +209,7 @@ class RpcRolesTest {
         var forged = new Request(manager.node(), Long.MAX_VALUE, 0, 0, new Command.SetRole(id(worker), Role.MANAGER));
         try (Link link = connect(Optional.of(worker.credentials()))) {
             byte[] request = new ByteWriter()
-                    .constant(Calls.DECIDE)
+                    .constant(RpcMethod.DECIDE)
                     .raw(forged.toBytes())
                     .toBytes();
             assertThatThrownBy(() -> link.call(request, TIMEOUT)).isInstanceOf(IOException.class);
@@ -264,7 +265,7 @@ class RpcRolesTest {
             try (Link link = Link.connect(other.address(), Tls.of(back.credentials(), Clock.systemUTC()), TIMEOUT)) {
                 var _ = link.call(
                         new ByteWriter()
-                                .constant(Calls.MEET)
+                                .constant(RpcMethod.MEET)
                                 .bytes(moved.toBytes())
                                 .toBytes(),
                         TIMEOUT);

@@ -25,8 +25,8 @@ class WatchesTest {
     private static final int NODES = 1000;
 
     private final ClusterState state = ClusterState.empty();
-    private final Watches watches = new Watches(view -> new News(0, view, List.of()));
-    private final Map<String, CompletableFuture<News>> news = new HashMap<>();
+    private final Watches watches = new Watches(view -> new Assignments(0, view, List.of()));
+    private final Map<String, CompletableFuture<Assignments>> news = new HashMap<>();
     private long number;
 
     private void ask(Command command) {

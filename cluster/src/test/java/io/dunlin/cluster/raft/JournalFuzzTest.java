@@ -16,7 +16,7 @@ class JournalFuzzTest {
             var again = new ByteArrayOutputStream();
             var disk = new SimulatedDisk(new Random(1));
             disk.replace("log", file);
-            new Journal(disk, "log").scan((_, record) -> again.writeBytes(Journal.record(record)));
+            new WriteAheadLog(disk, "log").scan((_, record) -> again.writeBytes(WriteAheadLog.record(record)));
             assertThat(again.toByteArray()).isEqualTo(Arrays.copyOf(file, again.size()));
         } catch (DamagedLog e) {
             assertThat(e).hasMessageStartingWith("log is damaged at byte ");

@@ -17,7 +17,7 @@ class JournalTest {
 
     private static byte[] file() {
         var file = new ByteArrayOutputStream();
-        RECORDS.forEach(each -> file.writeBytes(Journal.record(each.getBytes(StandardCharsets.UTF_8))));
+        RECORDS.forEach(each -> file.writeBytes(WriteAheadLog.record(each.getBytes(StandardCharsets.UTF_8))));
         return file.toByteArray();
     }
 
@@ -25,7 +25,7 @@ class JournalTest {
         var disk = new SimulatedDisk(new Random(1));
         disk.replace("log", file);
         var records = new ArrayList<String>();
-        new Journal(disk, "log").scan((_, record) -> records.add(new String(record, StandardCharsets.UTF_8)));
+        new WriteAheadLog(disk, "log").scan((_, record) -> records.add(new String(record, StandardCharsets.UTF_8)));
         return records;
     }
 
@@ -33,8 +33,8 @@ class JournalTest {
     void aWholeRecordIsFoundAtAnyDistanceAfterADamagedOne() {
         for (int length = 65_515; length < 65_530; length++) { // around the end of the first block that is searched
             var file = new ByteArrayOutputStream();
-            file.writeBytes(Journal.record(new byte[length]));
-            file.writeBytes(Journal.record(new byte[1]));
+            file.writeBytes(WriteAheadLog.record(new byte[length]));
+            file.writeBytes(WriteAheadLog.record(new byte[1]));
             byte[] damaged = file.toByteArray();
             damaged[100] ^= 1;
             assertThatThrownBy(() -> read(damaged)).isInstanceOf(DamagedLog.class);
@@ -55,7 +55,7 @@ class JournalTest {
 
     @Test
     void aRecordThatIsDamagedWhileALaterOneIsWholeIsALoss() {
-        for (int at = 0; at < Journal.record("one".getBytes(StandardCharsets.UTF_8)).length; at++) {
+        for (int at = 0; at < WriteAheadLog.record("one".getBytes(StandardCharsets.UTF_8)).length; at++) {
             byte[] file = file();
             file[at] ^= 4;
             assertThatThrownBy(() -> read(file))

@@ -27,7 +27,7 @@ class ManagerStoreFuzzTest {
         }
         String name = NAMES[Math.floorMod(input[0], NAMES.length)];
         SimulatedDisk files = ofOneManager();
-        files.replace(name, Journal.record(Arrays.copyOfRange(input, 1, input.length)));
+        files.replace(name, WriteAheadLog.record(Arrays.copyOfRange(input, 1, input.length)));
         try {
             assertThat(Vote.read(files)).isPresent();
             var log = new StoredLog(files);

@@ -10,7 +10,7 @@ class ManagerStoreTest {
     @Test
     void aSeatThatCannotBeReadIsDamage() throws Exception {
         var files = new SimulatedDisk(new Random(1));
-        files.replace(Vote.FILE, Journal.record(new byte[] {0, 0, 0, 1, 's', 0, 0, 0}));
+        files.replace(Vote.FILE, WriteAheadLog.record(new byte[] {0, 0, 0, 1, 's', 0, 0, 0}));
         assertThatThrownBy(() -> Consensus.seat(files)).isInstanceOf(DamagedLog.class);
     }
 
@@ -18,7 +18,7 @@ class ManagerStoreTest {
     void aSnapshotWithoutPartsIsDamage() throws Exception {
         var files = new SimulatedDisk(new Random(1));
         new ManagerStore(files, "s1", 0).begin(new Peer("m1", 1), 3, 7, new byte[] {1});
-        files.replace(StoredLog.SNAPSHOT, Journal.record(new byte[Integer.BYTES]));
+        files.replace(StoredLog.SNAPSHOT, WriteAheadLog.record(new byte[Integer.BYTES]));
         assertThatThrownBy(() -> new StoredLog(files)).isInstanceOf(DamagedLog.class);
     }
 }

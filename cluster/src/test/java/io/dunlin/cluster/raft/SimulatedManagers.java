@@ -257,7 +257,7 @@ final class SimulatedManagers {
         void takeOver() throws IOException {
             life++;
             consensus = null;
-            sit(Survivor.takeOver(disk, id));
+            sit(ForceNewCluster.takeOver(disk, id));
         }
 
         private void retry(Duration absence) {

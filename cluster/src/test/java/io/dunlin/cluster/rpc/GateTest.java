@@ -20,9 +20,9 @@ class GateTest {
                 throw new IOException("Too many open files");
             }
         };
-        try (Gate gate = Gate.serve(server, Assertions::fail, Assertions::fail)) {
+        try (RpcServer gate = RpcServer.serve(server, Assertions::fail, Assertions::fail)) {
             long first = attempts.take();
-            assertThat(attempts.take() - first).isGreaterThanOrEqualTo(Gate.ACCEPT_BACKOFF.toNanos());
+            assertThat(attempts.take() - first).isGreaterThanOrEqualTo(RpcServer.ACCEPT_BACKOFF.toNanos());
             assertThat(gate.trouble()).contains("Too many open files");
         }
     }

@@ -16,7 +16,7 @@ class QuotasTest {
     private final List<String> closed = new ArrayList<>();
 
     private Quotas.Ticket call(String node, int length) throws IOException {
-        Quotas.Ticket ticket = quotas.admit(new Gate.Client(node, node.startsWith("m")), () -> closed.add(node));
+        Quotas.Ticket ticket = quotas.admit(new RpcServer.Client(node, node.startsWith("m")), () -> closed.add(node));
         ticket.beginCall(length);
         return ticket;
     }

@@ -2,7 +2,7 @@ package io.dunlin.cluster.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cluster.scheduler.ServiceTasks.Renewal;
+import io.dunlin.cluster.scheduler.ServiceTasks.UpdateConfig;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Resources;
@@ -60,7 +60,7 @@ class TaskPlannerPropertyTest {
                 List.of(),
                 Resources.NONE,
                 0,
-                new Renewal(random.nextInt(3), Duration.ZERO, random.nextBoolean(), false));
+                new UpdateConfig(random.nextInt(3), Duration.ZERO, random.nextBoolean(), false));
         services.put(service, tasks);
         if (before == null) {
             swarm.create(service, tasks);

@@ -3,7 +3,7 @@ package io.dunlin.cluster.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.cluster.scheduler.ServiceTasks.Renewal;
+import io.dunlin.cluster.scheduler.ServiceTasks.UpdateConfig;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
@@ -31,7 +31,7 @@ class TaskPlannerTest {
         return ServiceTasks.of(TaskSwarm.PROGRAM, "v1", replicas);
     }
 
-    private static ServiceTasks renewed(String run, Renewal renewal) {
+    private static ServiceTasks renewed(String run, UpdateConfig renewal) {
         return new ServiceTasks(run, TaskSwarm.PROGRAM, 3, List.of(), List.of(), Resources.NONE, 0, renewal);
     }
 
@@ -53,7 +53,7 @@ class TaskPlannerTest {
                         List.of("node.labels.zone"),
                         Resources.NONE,
                         0,
-                        Renewal.DEFAULT));
+                        UpdateConfig.DEFAULT));
         swarm.settle();
         assertThat(nodes("web")).containsExactly("a", "b", "c", "c");
     }
@@ -71,7 +71,7 @@ class TaskPlannerTest {
                         List.of(),
                         new Resources(600, 0),
                         0,
-                        Renewal.DEFAULT));
+                        UpdateConfig.DEFAULT));
         assertThat(swarm.step().waiting())
                 .containsEntry(
                         "web",
@@ -156,7 +156,7 @@ class TaskPlannerTest {
     void twoTasksAtATimeAreExchangedWithAPauseBetween() {
         swarm.create("web", tasks(3));
         swarm.settle();
-        swarm.update("web", renewed("v2", new Renewal(2, Duration.ofSeconds(10), true, false)));
+        swarm.update("web", renewed("v2", new UpdateConfig(2, Duration.ofSeconds(10), true, false)));
         for (int exchanged : new int[] {2, 3}) {
             assertThat(swarm.step().command().begun()).hasSize(exchanged == 2 ? 2 : 1);
             assertThat(swarm.running("web"))
@@ -180,7 +180,7 @@ class TaskPlannerTest {
     void aTaskEndsBeforeTheNextOneStartsUnlessAskedOtherwise() {
         swarm.create("web", tasks(3));
         swarm.settle();
-        swarm.update("web", renewed("v2", Renewal.DEFAULT));
+        swarm.update("web", renewed("v2", UpdateConfig.DEFAULT));
         for (int i = 1; i <= 3; i++) {
             assertThat(swarm.step().command().ended()).hasSize(1);
             assertThat(swarm.step().isNothing()).as("it has not ended yet").isTrue();
@@ -201,7 +201,8 @@ class TaskPlannerTest {
         swarm.settle();
         var large = new Resources(0, 1L << 40);
         swarm.update(
-                "web", new ServiceTasks("v2", TaskSwarm.PROGRAM, 3, List.of(), List.of(), large, 0, Renewal.DEFAULT));
+                "web",
+                new ServiceTasks("v2", TaskSwarm.PROGRAM, 3, List.of(), List.of(), large, 0, UpdateConfig.DEFAULT));
         assertThat(swarm.step().waiting().get("web")).contains("3 are without that much memory");
         swarm.settle();
         assertThat(swarm.running("web")).hasSize(3).allMatch(task -> task.run().equals("v1"));
@@ -209,7 +210,7 @@ class TaskPlannerTest {
         List<Constraint> typo = List.of(Constraint.parse("node.labels.zone==est"));
         swarm.update(
                 "web",
-                new ServiceTasks("v2", TaskSwarm.PROGRAM, 3, typo, List.of(), Resources.NONE, 0, Renewal.DEFAULT));
+                new ServiceTasks("v2", TaskSwarm.PROGRAM, 3, typo, List.of(), Resources.NONE, 0, UpdateConfig.DEFAULT));
         swarm.settle();
         assertThat(swarm.running("web")).hasSize(3);
     }
@@ -220,7 +221,7 @@ class TaskPlannerTest {
         swarm.create("web", tasks(3));
         swarm.settle();
         swarm.deaf.add("b");
-        swarm.update("web", renewed("v2", Renewal.DEFAULT));
+        swarm.update("web", renewed("v2", UpdateConfig.DEFAULT));
         swarm.settle();
         assertThat(swarm.running("web").stream().filter(TaskEntry::isWanted).map(TaskEntry::run))
                 .containsExactly("v2", "v2", "v2");
@@ -241,7 +242,7 @@ class TaskPlannerTest {
     @Test
     void aServiceThatGoesBackKeepsItsNumberOfTasks() {
         swarm.create("web", tasks(1));
-        swarm.update("web", renewed("v2", Renewal.DEFAULT));
+        swarm.update("web", renewed("v2", UpdateConfig.DEFAULT));
         var before =
                 ServiceTasks.before(swarm.state.service("web").orElseThrow().settings(), 0);
         assertThat(before).containsEntry("run", "v1").containsEntry("tasks.replicas", "3");
@@ -251,7 +252,7 @@ class TaskPlannerTest {
     void anExchangeStandsStillWhereNewTasksFail() {
         swarm.create("web", tasks(3));
         swarm.settle();
-        swarm.update("web", renewed("bad", Renewal.DEFAULT));
+        swarm.update("web", renewed("bad", UpdateConfig.DEFAULT));
         for (int i = 0; i < 10; i++) {
             swarm.step();
             swarm.work(task -> !task.run().equals("bad"));
@@ -263,7 +264,7 @@ class TaskPlannerTest {
     void aServiceGoesBackWhereNewTasksFail() {
         swarm.create("web", tasks(3));
         swarm.settle();
-        swarm.update("web", renewed("bad", new Renewal(1, Duration.ZERO, true, true)));
+        swarm.update("web", renewed("bad", new UpdateConfig(1, Duration.ZERO, true, true)));
         for (int i = 0; i < 10; i++) {
             swarm.step();
             swarm.work(task -> !task.run().equals("bad"));

@@ -10,7 +10,7 @@ import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.handlers.Requests;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
@@ -95,7 +95,7 @@ final class ExampleNode implements AutoCloseable {
                 SecurityAssociations.NONE,
                 List.of(),
                 List.of());
-        var networks = new KeptNetworks(node, plan, new Upkeep(), _ -> {});
+        var networks = new NetworkReconciler(node, plan, new Upkeep(), _ -> {});
         return Requests.of(node, new FileReload(() -> plan, networks), true);
     }
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * anything else                   → {"error":"…"}
  * }</pre>
  *
- * <p>The same by HTTP: {@link HttpSpeech}. Every failure is answered with an error line. A connection passes these stages:
+ * <p>The same by HTTP: {@link HttpFraming}. Every failure is answered with an error line. A connection passes these stages:
  *
  * <ol>
  *   <li>It waits in the kernel's backlog until fewer than {@link #MOST_CONNECTIONS} are being served.
@@ -152,19 +152,20 @@ public final class ControlServer implements AutoCloseable {
                 if (request.isPresent()) {
                     Request asked = requests.get(request.get().path("ask").asText());
                     if (asked == null) {
-                        client.refuse(Speech.Status.UNKNOWN, idle.isEmpty() ? "a request is " + forms() : idle);
+                        client.refuse(Framing.Status.UNKNOWN, idle.isEmpty() ? "a request is " + forms() : idle);
                         return;
                     }
                     name = "control request " + asked.name();
                     dispatch(client, asked, request.get());
                 }
             } catch (BadInput | IllegalArgumentException e) {
-                client.refuse(Speech.Status.REFUSED, OneLine.of(e));
+                client.refuse(Framing.Status.REFUSED, OneLine.of(e));
             } catch (IOException e) {
-                client.refuse(Speech.Status.FAILED, OneLine.of(e)); // fails in turn if the client is gone
+                client.refuse(Framing.Status.FAILED, OneLine.of(e)); // fails in turn if the client is gone
             } catch (RuntimeException | VirtualMachineError e) {
                 errors.record(name, e);
-                client.refuse(Speech.Status.FAILED, "internal error (see the node's log): " + OneLine.of(e.toString()));
+                client.refuse(
+                        Framing.Status.FAILED, "internal error (see the node's log): " + OneLine.of(e.toString()));
             }
         }
     }
@@ -178,7 +179,7 @@ public final class ControlServer implements AutoCloseable {
             lane.enter(client.server, client.connection);
         } else if (!lane.tryEnter(client.connection)) {
             client.refuse(
-                    Speech.Status.BUSY,
+                    Framing.Status.BUSY,
                     MAX_STREAMS + " commands such as trace and forward are running already: stop one of them");
             return;
         }
@@ -200,7 +201,7 @@ public final class ControlServer implements AutoCloseable {
         private final LocalServer server;
         private final SocketChannel connection;
         private final LineChannel lines;
-        private Speech speech = Speech.LINES;
+        private Framing speech = Framing.LINES;
         private boolean hasBegun;
 
         Connected(LocalServer server, SocketChannel connection, LineChannel lines) {
@@ -216,12 +217,12 @@ public final class ControlServer implements AutoCloseable {
                 if (first.isEmpty()) {
                     return Optional.empty();
                 }
-                speech = Speech.of(first.get());
+                speech = Framing.of(first.get());
                 return Optional.of(server.within(connection, () -> speech.request(first.get(), lines)));
             } catch (JacksonException e) {
                 throw new BadInput("not JSON: " + describe(e), e);
             } catch (LineTooLongException e) {
-                refuse(Speech.Status.REFUSED, TOO_LARGE);
+                refuse(Framing.Status.REFUSED, TOO_LARGE);
                 connection.shutdownOutput();
                 return server.within(connection, () -> {
                     lines.drain();
@@ -241,14 +242,14 @@ public final class ControlServer implements AutoCloseable {
 
         @Override
         public void send(Object value) throws IOException {
-            send(Speech.Status.DONE, speech.line(value));
+            send(Framing.Status.DONE, speech.line(value));
         }
 
-        void refuse(Speech.Status status, String reason) throws IOException {
+        void refuse(Framing.Status status, String reason) throws IOException {
             send(status, error(reason));
         }
 
-        private void send(Speech.Status status, String line) throws IOException {
+        private void send(Framing.Status status, String line) throws IOException {
             String head = hasBegun ? "" : speech.head(status);
             hasBegun = true;
             server.within(connection, () -> write(lines, head + line));

@@ -2,7 +2,7 @@ package io.dunlin.daemon.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.Wanted;
+import io.dunlin.daemon.desired.DesiredState;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
@@ -53,7 +53,7 @@ public record EndpointsReply(List<Endpoint> endpoints) {
          */
         public static Endpoint of(
                 String network, NodePlan.Endpoint wanted, EndpointSpec spec, @Nullable String waitsFor) {
-            return of(network, spec, Wanted.isByCommand(wanted.place()) ? "command" : "file", waitsFor);
+            return of(network, spec, DesiredState.isByCommand(wanted.place()) ? "command" : "file", waitsFor);
         }
 
         /** A container, which Docker has attached. */

@@ -2,7 +2,7 @@ package io.dunlin.daemon.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.Wanted;
+import io.dunlin.daemon.desired.DesiredState;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.wire.Cidr;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ public record NetworksReply(List<Network> networks) {
                     spec.isEncrypted(),
                     spec.isInternal(),
                     wanted.endpoints().size(),
-                    Wanted.isByCommand(wanted.place()) ? "command" : "file",
+                    DesiredState.isByCommand(wanted.place()) ? "command" : "file",
                     null);
         }
     }

@@ -1,8 +1,8 @@
 package io.dunlin.daemon.cni;
 
+import io.dunlin.daemon.desired.DesiredState;
 import io.dunlin.daemon.desired.Difference;
-import io.dunlin.daemon.desired.KeptNetworks;
-import io.dunlin.daemon.desired.Wanted;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.handlers.Participation;
@@ -21,14 +21,14 @@ import java.util.function.UnaryOperator;
 
 /** Gives containers their interfaces, and takes them back. */
 final class CniAttachments {
-    private final KeptNetworks networks;
+    private final NetworkReconciler networks;
     private final Participation participation;
     private final CniState state;
 
     /** Networks that containers have made, and nobody else. */
     private final Set<String> made = new HashSet<>(); // under this
 
-    CniAttachments(KeptNetworks networks, Participation participation, CniState state) {
+    CniAttachments(NetworkReconciler networks, Participation participation, CniState state) {
         this.networks = networks;
         this.participation = participation;
         this.state = state;
@@ -76,17 +76,17 @@ final class CniAttachments {
         takeDown(wanted -> left(wanted, network));
     }
 
-    private void takeDown(UnaryOperator<Wanted> step) {
+    private void takeDown(UnaryOperator<DesiredState> step) {
         var _ = networks.change(step);
         made.removeIf(network -> networks.wanted().network(network).isEmpty());
     }
 
-    private Wanted joined(Wanted wanted, String network) {
-        Wanted inSwarm = participation.joined(wanted, network);
+    private DesiredState joined(DesiredState wanted, String network) {
+        DesiredState inSwarm = participation.joined(wanted, network);
         return inSwarm.network(network).isPresent() ? inSwarm : inSwarm.create(NetworkSpec.named(network));
     }
 
-    private Wanted with(Wanted wanted, CniAttachment attachment) {
+    private DesiredState with(DesiredState wanted, CniAttachment attachment) {
         boolean isInternal = networks.network(attachment.network())
                 .filter(there -> there.spec().isInternal())
                 .isPresent();
@@ -94,13 +94,13 @@ final class CniAttachments {
                 .attach(attachment.network(), attachment.spec(), attachment.hasGateway() && !isInternal);
     }
 
-    private static boolean isWanted(Wanted wanted, CniAttachment attachment) {
+    private static boolean isWanted(DesiredState wanted, CniAttachment attachment) {
         return wanted.network(attachment.network()).stream()
                 .flatMap(there -> there.endpoints().stream())
                 .anyMatch(endpoint -> endpoint.name().equalsIgnoreCase(attachment.name()));
     }
 
-    private Wanted without(Wanted wanted, CniAttachment attachment) {
+    private DesiredState without(DesiredState wanted, CniAttachment attachment) {
         if (!isWanted(wanted, attachment)) {
             return wanted; // somebody has detached it by a command
         }
@@ -108,8 +108,8 @@ final class CniAttachments {
     }
 
     /** What a command has made stays: a network, or services in one that containers have made. */
-    private Wanted left(Wanted wanted, String network) {
-        Wanted left = participation.left(wanted, network);
+    private DesiredState left(DesiredState wanted, String network) {
+        DesiredState left = participation.left(wanted, network);
         boolean isForContainersAlone = made.contains(network)
                 && left.network(network).stream()
                         .allMatch(there -> there.services().isEmpty());

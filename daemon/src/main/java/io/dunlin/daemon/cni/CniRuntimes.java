@@ -1,12 +1,12 @@
 package io.dunlin.daemon.cni;
 
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.handlers.Participation;
-import io.dunlin.daemon.swarm.Belonging;
-import io.dunlin.daemon.swarm.Companion;
+import io.dunlin.daemon.swarm.ClusterMode;
+import io.dunlin.daemon.swarm.Integration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,12 +17,12 @@ import java.util.function.Consumer;
  *
  * @param directory for what is to be found again when the node starts anew
  */
-public record CniRuntimes(Path directory) implements Companion {
+public record CniRuntimes(Path directory) implements Integration {
     private static final String STATE = "cni.json";
 
     @Override
-    public Belonging.Care attend(
-            Participation participation, KeptNetworks networks, NodePlan plan, Consumer<String> lines) {
+    public ClusterMode.Care attend(
+            Participation participation, NetworkReconciler networks, NodePlan plan, Consumer<String> lines) {
         Path file = directory.resolve(STATE);
         try {
             var attachments = new CniAttachments(networks, participation, new CniState(file));

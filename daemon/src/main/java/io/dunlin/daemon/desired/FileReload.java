@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file reads it, as at the start
  */
-public record FileReload(Supplier<NodePlan> file, KeptNetworks networks) {
+public record FileReload(Supplier<NodePlan> file, NetworkReconciler networks) {
     /** For what is put up: it mostly takes milliseconds. What takes longer is reported as waiting. */
     private static final Duration MOMENT = Duration.ofSeconds(5);
 
@@ -45,7 +45,7 @@ public record FileReload(Supplier<NodePlan> file, KeptNetworks networks) {
      */
     public Outcome check() {
         NodePlan plan = read();
-        Wanted now = networks.wanted();
+        DesiredState now = networks.wanted();
         return new Outcome(
                 Difference.between(now.networks(), now.reload(plan).networks()), now.needsRestart(plan), List.of());
     }
@@ -57,7 +57,7 @@ public record FileReload(Supplier<NodePlan> file, KeptNetworks networks) {
      */
     public Outcome run() throws InterruptedException {
         NodePlan plan = read();
-        KeptNetworks.Change change = networks.change(wanted -> wanted.reload(plan));
+        NetworkReconciler.Change change = networks.change(wanted -> wanted.reload(plan));
         await(change.begun().values().stream().map(Upkeep.Progress::tried).toList());
         var waiting = new ArrayList<Waiting>();
         for (Difference.Item item : change.begun().keySet()) {

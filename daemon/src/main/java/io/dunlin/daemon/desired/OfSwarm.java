@@ -40,7 +40,7 @@ record OfSwarm(Map<String, List<OfferedService>> services) {
             if (!isForPorts) {
                 all.add(now);
             } else if (!network.endpoints().isEmpty()) {
-                all.add(now.place(Wanted.BY_COMMAND)); // it stays for those
+                all.add(now.place(DesiredState.BY_COMMAND)); // it stays for those
             }
         }
         services.forEach((name, offered) -> {

@@ -2,12 +2,12 @@ package io.dunlin.daemon.docker;
 
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.handlers.Participation;
-import io.dunlin.daemon.swarm.Belonging;
-import io.dunlin.daemon.swarm.Companion;
+import io.dunlin.daemon.swarm.ClusterMode;
+import io.dunlin.daemon.swarm.Integration;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.node.PoolsConfig;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  *
  * @param directory for what is to be found again when the node starts anew
  */
-public record DockerDaemon(Path directory) implements Companion {
+public record DockerDaemon(Path directory) implements Integration {
     private static final String STATE = "docker.json";
     private static final String GRANTS = "grants";
 
@@ -38,8 +38,8 @@ public record DockerDaemon(Path directory) implements Companion {
     }
 
     @Override
-    public Belonging.Care attend(
-            Participation participation, KeptNetworks networks, NodePlan plan, Consumer<String> lines) {
+    public ClusterMode.Care attend(
+            Participation participation, NetworkReconciler networks, NodePlan plan, Consumer<String> lines) {
         if (plan.docker().isEmpty()) {
             return List::of;
         }
@@ -55,7 +55,7 @@ public record DockerDaemon(Path directory) implements Companion {
         }
     }
 
-    private record Serving(DockerPlugin plugin) implements Belonging.Care {
+    private record Serving(DockerPlugin plugin) implements ClusterMode.Care {
         @Override
         public List<Request> requests() {
             return List.of();

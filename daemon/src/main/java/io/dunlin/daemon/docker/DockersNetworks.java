@@ -1,7 +1,7 @@
 package io.dunlin.daemon.docker;
 
-import io.dunlin.daemon.desired.KeptNetworks;
-import io.dunlin.daemon.desired.Wanted;
+import io.dunlin.daemon.desired.DesiredState;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.docker.Participation;
 import io.dunlin.node.NetworkSpec;
@@ -15,13 +15,13 @@ import java.util.concurrent.ConcurrentHashMap;
 final class DockersNetworks implements Participation {
     private static final String DOCKER = "Docker";
 
-    private final KeptNetworks networks;
+    private final NetworkReconciler networks;
     private final io.dunlin.daemon.handlers.Participation participation;
 
     /** Networks that the node takes part in for Docker alone. */
     private final Set<String> joined = ConcurrentHashMap.newKeySet();
 
-    DockersNetworks(KeptNetworks networks, io.dunlin.daemon.handlers.Participation participation) {
+    DockersNetworks(NetworkReconciler networks, io.dunlin.daemon.handlers.Participation participation) {
         this.networks = networks;
         this.participation = participation;
     }
@@ -38,18 +38,18 @@ final class DockersNetworks implements Participation {
         } catch (BadInput e) {
             networks.letGo(network.name(), DOCKER);
             joined.remove(network.name()); // a command may make it, and then it stays when Docker leaves it
-            throw new IllegalStateException(Wanted.toCommand(e).getMessage(), e);
+            throw new IllegalStateException(DesiredState.toCommand(e).getMessage(), e);
         }
         return networks.network(network.name())
                 .orElseThrow(() -> new IOException("network " + network.name() + " is being left"));
     }
 
-    private Wanted joined(Wanted wanted, NetworkSpec network) {
+    private DesiredState joined(DesiredState wanted, NetworkSpec network) {
         if (wanted.network(network.name()).isPresent()) {
             return wanted;
         }
         joined.add(network.name());
-        Wanted inSwarm = participation.joined(wanted, network.name());
+        DesiredState inSwarm = participation.joined(wanted, network.name());
         return inSwarm.network(network.name()).isPresent() ? inSwarm : inSwarm.create(network);
     }
 

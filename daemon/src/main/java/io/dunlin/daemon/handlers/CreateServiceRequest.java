@@ -6,7 +6,7 @@ import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.api.ServiceJson;
 import io.dunlin.daemon.api.TaskChange;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayService;
@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** Makes a service, or joins in telling of it. The answer is the service as it is then. */
-record CreateServiceRequest(NamedServices services, KeptNetworks kept) implements Request {
+record CreateServiceRequest(NamedServices services, NetworkReconciler kept) implements Request {
     @Override
     public String name() {
         return "create-service";

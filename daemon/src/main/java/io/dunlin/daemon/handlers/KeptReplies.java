@@ -5,7 +5,7 @@ import io.dunlin.daemon.api.NetworksReply;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.Difference;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what requests about wanted networks and endpoints name, and describes it. */
-public record KeptReplies(KeptNetworks kept) {
+public record KeptReplies(NetworkReconciler kept) {
     /**
      * Networks in the order in which they were asked for.
      *

@@ -3,7 +3,7 @@ package io.dunlin.daemon.handlers;
 import io.dunlin.daemon.api.PortsHere;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.api.ServicesReply;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
@@ -11,7 +11,7 @@ import io.dunlin.node.ServiceStatus;
 import java.util.List;
 
 /** Finds what requests name: the networks of a node and their services. */
-record NamedServices(OverlayNode node, KeptNetworks kept) {
+record NamedServices(OverlayNode node, NetworkReconciler kept) {
     ServicesReply all() {
         return new ServicesReply(node.networks().stream()
                 .flatMap(network -> network.services().all().stream().map(status -> reply(network, status)))

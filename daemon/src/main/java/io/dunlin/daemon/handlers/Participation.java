@@ -1,6 +1,6 @@
 package io.dunlin.daemon.handlers;
 
-import io.dunlin.daemon.desired.Wanted;
+import io.dunlin.daemon.desired.DesiredState;
 
 /** Which networks a node takes part in as its endpoints come and go. */
 public interface Participation {
@@ -8,12 +8,12 @@ public interface Participation {
     Participation AS_TOLD = new Participation() {};
 
     /** Adds the network that an endpoint is about to be attached to, where the node is not part of it yet. */
-    default Wanted joined(Wanted wanted, String network) {
+    default DesiredState joined(DesiredState wanted, String network) {
         return wanted;
     }
 
     /** Leaves out the network that an endpoint was detached from, where the node has no more use for it. */
-    default Wanted left(Wanted wanted, String network) {
+    default DesiredState left(DesiredState wanted, String network) {
         return wanted;
     }
 }

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.api.ServicesReply;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayService;
 
 /** Has the node tell of a service no more. The answer is the service as it was. */
-record RemoveServiceRequest(NamedServices services, KeptNetworks kept) implements Request {
+record RemoveServiceRequest(NamedServices services, NetworkReconciler kept) implements Request {
     @Override
     public String name() {
         return "remove-service";

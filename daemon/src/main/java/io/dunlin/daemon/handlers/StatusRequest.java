@@ -3,12 +3,12 @@ package io.dunlin.daemon.handlers;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.StatusReply;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.node.OverlayNode;
 import java.util.List;
 
 /** How the node is. */
-record StatusRequest(OverlayNode node, KeptNetworks kept, NamedServices services) implements Request {
+record StatusRequest(OverlayNode node, NetworkReconciler kept, NamedServices services) implements Request {
     @Override
     public String name() {
         return "status";
@@ -29,7 +29,7 @@ record StatusRequest(OverlayNode node, KeptNetworks kept, NamedServices services
         return Answer.of(StatusReply.of(node, services.all().services(), waiting(kept)));
     }
 
-    static List<StatusReply.Waiting> waiting(KeptNetworks kept) {
+    static List<StatusReply.Waiting> waiting(NetworkReconciler kept) {
         return kept.waiting().stream()
                 .map(each -> new StatusReply.Waiting(each.what(), each.why()))
                 .toList();

@@ -6,7 +6,7 @@ import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.api.ServicesReply;
 import io.dunlin.daemon.api.TaskChange;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.PublishedPort;
@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** Changes which ports of this host lead to a service. The answer is the service as it is then. */
-record UpdateServiceRequest(NamedServices services, KeptNetworks kept) implements Request {
+record UpdateServiceRequest(NamedServices services, NetworkReconciler kept) implements Request {
     @Override
     public String name() {
         return "update-service";

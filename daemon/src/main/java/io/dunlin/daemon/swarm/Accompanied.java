@@ -2,7 +2,7 @@ package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** What a node belongs to, and a companion that it serves there. */
-record Accompanied(Belonging belonging, Companion companion) implements Belonging {
+record Accompanied(ClusterMode belonging, Integration companion) implements ClusterMode {
     @Override
     public OverlayNode start(NodePlan plan) throws IOException {
         return belonging.start(companion.completed(plan));
@@ -30,7 +30,7 @@ record Accompanied(Belonging belonging, Companion companion) implements Belongin
     }
 
     @Override
-    public Care attend(OverlayNode node, KeptNetworks networks, NodePlan plan, Consumer<String> lines) {
+    public Care attend(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> lines) {
         Care first = belonging.attend(node, networks, plan, lines);
         try {
             return new Both(first, companion.attend(first.participation(), networks, plan, lines));

@@ -2,14 +2,14 @@ package io.dunlin.daemon.swarm;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.runners.programs.Programs;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.tasks.HostRoom;
-import io.dunlin.swarm.tasks.TaskKeeper;
-import io.dunlin.swarm.tasks.TaskLeader;
+import io.dunlin.swarm.tasks.Orchestrator;
+import io.dunlin.swarm.tasks.TaskAgent;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ final class HostTasks {
     private final Membership membership;
     private final Host host;
     private final Path directory;
-    private volatile @Nullable TaskKeeper keeper;
+    private volatile @Nullable TaskAgent keeper;
 
     /** @param directory of the host's swarm */
     HostTasks(Membership membership, Host host, Path directory) {
@@ -36,7 +36,7 @@ final class HostTasks {
     }
 
     /** What looks after tasks as long as a node runs. */
-    record Care(TaskKeeper keeper, TaskLeader leader) implements AutoCloseable {
+    record Care(TaskAgent keeper, Orchestrator leader) implements AutoCloseable {
         @Override
         public void close() {
             leader.close();
@@ -47,7 +47,7 @@ final class HostTasks {
     /** @param further runs containers, where the node serves an engine */
     Care attend(
             OverlayNode node,
-            KeptNetworks networks,
+            NetworkReconciler networks,
             Participation participation,
             Optional<TaskRunner> further,
             Consumer<String> lines) {
@@ -57,7 +57,7 @@ final class HostTasks {
                         why -> lines.accept("this host runs no programs as tasks of services: " + why),
                         () -> runners.add(new Programs(directory)));
         further.ifPresent(runners::add);
-        var started = new TaskKeeper(
+        var started = new TaskAgent(
                 membership,
                 host,
                 List.copyOf(runners),
@@ -65,12 +65,12 @@ final class HostTasks {
                 new TasksNetworks(networks, participation),
                 lines);
         keeper = started;
-        return new Care(started, new TaskLeader(membership, host, node, lines));
+        return new Care(started, new Orchestrator(membership, host, node, lines));
     }
 
     /** Ends all tasks of this host, connections first. The node has to be there for that. */
     void end() throws IOException {
-        TaskKeeper running = keeper;
+        TaskAgent running = keeper;
         try {
             if (running != null) {
                 running.end();

@@ -2,7 +2,7 @@ package io.dunlin.daemon.swarm;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class LateNetworks implements AutoCloseable {
      */
     LateNetworks(
             List<NodePlan.Network> missing,
-            KeptNetworks networks,
+            NetworkReconciler networks,
             OfferedServices services,
             Predicate<String> isThere,
             Host host,
@@ -53,7 +53,7 @@ final class LateNetworks implements AutoCloseable {
     }
 
     private static boolean isUp(
-            NodePlan.Network network, KeptNetworks networks, OfferedServices services, Consumer<String> lines) {
+            NodePlan.Network network, NetworkReconciler networks, OfferedServices services, Consumer<String> lines) {
         try {
             var _ = networks.change(wanted -> services.complete(wanted.with(network)));
             return true;

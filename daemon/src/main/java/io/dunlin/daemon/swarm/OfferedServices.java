@@ -1,8 +1,8 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.cluster.manager.Membership;
-import io.dunlin.daemon.desired.KeptNetworks;
-import io.dunlin.daemon.desired.Wanted;
+import io.dunlin.daemon.desired.DesiredState;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.swarm.overlay.SwarmServices;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,7 +12,7 @@ final class OfferedServices implements AutoCloseable {
     private final AcceptedServices accepted;
     private final SwarmServices services;
 
-    OfferedServices(Membership membership, KeptNetworks networks, Consumer<String> lines) {
+    OfferedServices(Membership membership, NetworkReconciler networks, Consumer<String> lines) {
         this.accepted = new AcceptedServices(all -> {
             var _ = networks.change(wanted -> wanted.ofSwarm(all));
         });
@@ -20,7 +20,7 @@ final class OfferedServices implements AutoCloseable {
     }
 
     /** Adds the services that the swarm has in these networks now. Networks that the node has just joined need that. */
-    Wanted complete(Wanted wanted) {
+    DesiredState complete(DesiredState wanted) {
         return wanted.ofSwarm(accepted.withoutRefused(services.now()));
     }
 

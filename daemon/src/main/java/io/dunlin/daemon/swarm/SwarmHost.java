@@ -1,11 +1,11 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.cluster.identity.JoinToken;
+import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.Backup;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
 import io.dunlin.cluster.manager.Memberships;
-import io.dunlin.cluster.manager.News;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.SwarmReply;
@@ -72,9 +72,9 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /** What the host's node belongs to now. */
-    public Belonging belonging() {
+    public ClusterMode belonging() {
         SwarmNode now = swarm;
-        return now == null ? Belonging.NOTHING : now;
+        return now == null ? ClusterMode.NOTHING : now;
     }
 
     /** Returns the plan of a node without a file, as a person described it when the host came into its swarm. */
@@ -130,7 +130,7 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     private void adopt(Membership membership, SwarmPlace place) throws IOException {
-        News news = membership.await(_ -> true, PATIENCE);
+        Assignments news = membership.await(_ -> true, PATIENCE);
         swarm = new SwarmNode(
                 membership,
                 host,
@@ -279,7 +279,7 @@ public final class SwarmHost implements AutoCloseable {
     /** @param token to join with, where it was asked for */
     SwarmReply reply(@Nullable String token) {
         Membership member = requireMember();
-        News news = member.news().orElseThrow();
+        Assignments news = member.news().orElseThrow();
         return new SwarmReply(
                 news.view().swarm(),
                 member.node(),

@@ -6,7 +6,7 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.daemon.api.PortsHere;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.handlers.AttachEndpointRequest;
 import io.dunlin.daemon.handlers.DetachEndpointRequest;
 import io.dunlin.daemon.handlers.ForwardRequest;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * @param ring the file of the keys that turn, unless the node's file names one
  */
 record SwarmNode(Membership membership, Host host, SwarmPlace place, SwarmGossip gossip, Path ring, HostTasks tasks)
-        implements Belonging {
+        implements ClusterMode {
     @Override
     public OverlayNode start(NodePlan plan) throws IOException {
         String advertise = place.advertiseNow();
@@ -81,7 +81,7 @@ record SwarmNode(Membership membership, Host host, SwarmPlace place, SwarmGossip
     }
 
     @Override
-    public Care attend(OverlayNode node, KeptNetworks networks, NodePlan plan, Consumer<String> lines) {
+    public Care attend(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> lines) {
         var services = new OfferedServices(membership, networks, lines);
         var late = new LateNetworks(
                 plan.networks().stream()

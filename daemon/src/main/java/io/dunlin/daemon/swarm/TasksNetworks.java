@@ -1,7 +1,7 @@
 package io.dunlin.daemon.swarm;
 
-import io.dunlin.daemon.desired.KeptNetworks;
-import io.dunlin.daemon.desired.Wanted;
+import io.dunlin.daemon.desired.DesiredState;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.node.OverlayNetwork;
@@ -14,13 +14,13 @@ import java.util.Map;
 final class TasksNetworks implements TaskNetworks {
     private static final String USER = "tasks";
 
-    private final KeptNetworks networks;
+    private final NetworkReconciler networks;
     private final Participation participation;
 
     /** The number of tasks by network. */
     private final Map<String, Integer> used = new HashMap<>(); // under this
 
-    TasksNetworks(KeptNetworks networks, Participation participation) {
+    TasksNetworks(NetworkReconciler networks, Participation participation) {
         this.networks = networks;
         this.participation = participation;
     }
@@ -39,7 +39,7 @@ final class TasksNetworks implements TaskNetworks {
             try {
                 var _ = networks.change(wanted -> participation.joined(wanted, network));
             } catch (BadInput e) {
-                throw new IOException(Wanted.toCommand(e).getMessage(), e);
+                throw new IOException(DesiredState.toCommand(e).getMessage(), e);
             }
         }
         return networks.network(network).orElseThrow(() -> new IOException("network " + network + " is being left"));

@@ -67,6 +67,6 @@ class ConnectionFuzzTest {
         if (first.isEmpty()) {
             throw new BadInput("nothing was asked");
         }
-        return Speech.of(first.get()).request(first.get(), lines);
+        return Framing.of(first.get()).request(first.get(), lines);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.dunlin.daemon.api.NodeUnderControl;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.node.NetworkSpec;
@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 /** What a node does with containers' interfaces that it cannot give: none of these containers has a namespace. */
 class CniAttachmentsTest extends NodeUnderControl {
     private final List<String> lines = new ArrayList<>();
-    private KeptNetworks networks;
+    private NetworkReconciler networks;
 
     @BeforeEach
     void keep() {
-        networks = new KeptNetworks(node, file, upkeep, lines::add);
+        networks = new NetworkReconciler(node, file, upkeep, lines::add);
     }
 
     private CniAttachment attachment(Path namespace) {

@@ -42,12 +42,12 @@ class WantedTest {
         return new Item(Kind.ENDPOINT, "backend", name);
     }
 
-    private static Difference reloaded(Wanted before, String networks) {
+    private static Difference reloaded(DesiredState before, String networks) {
         return Difference.between(
                 before.networks(), before.reload(file(networks)).networks());
     }
 
-    private final Wanted wanted = new Wanted(file(TWO_NETWORKS));
+    private final DesiredState wanted = new DesiredState(file(TWO_NETWORKS));
 
     @Test
     void aFileWrittenOtherwiseThatSaysTheSameChangesNothing() {
@@ -88,7 +88,7 @@ class WantedTest {
 
     @Test
     void whatCommandsMadeStaysWhateverTheFileSays() {
-        Wanted withCommands = wanted.create(NetworkSpec.named("lab"))
+        DesiredState withCommands = wanted.create(NetworkSpec.named("lab"))
                 .attach("lab", EndpointSpec.named("probe").device("c"))
                 .attach("backend", EndpointSpec.named("db").device("d"))
                 .offer("backend", ServiceSpec.named("api"), List.of(PublishedPort.tcp(8080, 80)));
@@ -109,7 +109,7 @@ class WantedTest {
     @Test
     void whatTheFileNamesTooIsTheFilesFromThenOn() {
         EndpointSpec db = EndpointSpec.named("db").device("d");
-        Wanted withCommand = wanted.attach("backend", db);
+        DesiredState withCommand = wanted.attach("backend", db);
         String inFile = TWO_NETWORKS.replace("endpoints:\n", "endpoints:\n      - {name: db, device: d}\n");
         assertThat(reloaded(withCommand, inFile).isNothing()).isTrue();
         assertThat(reloaded(withCommand.reload(file(inFile)), TWO_NETWORKS).removed())
@@ -118,7 +118,7 @@ class WantedTest {
 
     @Test
     void whatACommandTookAwayIsBackWithTheNextReload() {
-        Wanted without = wanted.detach("backend", "WEB.1").withdraw("backend", "web");
+        DesiredState without = wanted.detach("backend", "WEB.1").withdraw("backend", "web");
         assertThat(reloaded(without, TWO_NETWORKS).added())
                 .containsExactly(endpoint("web.1"), new Item(Kind.SERVICE, "backend", "web"));
     }
@@ -128,7 +128,7 @@ class WantedTest {
         String published = TWO_NETWORKS.replace("{name: web}", "{name: web, publish: [\"8088:80\"]}");
         var port = new Item(Kind.PORT, "backend", "8088/tcp");
         assertThat(reloaded(wanted, published).added()).containsExactly(port);
-        Wanted before = wanted.reload(file(published));
+        DesiredState before = wanted.reload(file(published));
         assertThat(reloaded(before, published.replace("8088:80", "8088:81")).changed())
                 .containsExactly(port);
         assertThat(Difference.between(
@@ -154,30 +154,31 @@ class WantedTest {
         var ops = new Item(Kind.NETWORK, "ops", "ops");
         var port = new Item(Kind.PORT, "ops", "8080/tcp");
         assertThat(wanted.ofSwarm(swarm("api")).network("ops")).isEmpty();
-        Wanted published = wanted.ofSwarm(swarm("api", PublishedPort.tcp(8080, 80)));
+        DesiredState published = wanted.ofSwarm(swarm("api", PublishedPort.tcp(8080, 80)));
         assertThat(Difference.between(wanted.networks(), published.networks()).added())
                 .containsExactly(ops, new Item(Kind.SERVICE, "ops", "api"), port);
         assertThat(reloaded(published, TWO_NETWORKS).isNothing()).isTrue();
         assertThat(published.ofSwarm(swarm("api")).network("ops")).isEmpty();
         assertThat(published.withoutSwarm().network("ops")).isEmpty();
-        Wanted staying = published.staying("ops").ofSwarm(swarm("api"));
+        DesiredState staying = published.staying("ops").ofSwarm(swarm("api"));
         assertThat(staying.published("ops", "api")).isEmpty();
         assertThat(staying.offers("ops", "api")).isTrue();
 
-        Wanted used = published.attach("ops", EndpointSpec.named("probe").device("c"));
-        Wanted unpublished = used.ofSwarm(swarm("api"));
+        DesiredState used = published.attach("ops", EndpointSpec.named("probe").device("c"));
+        DesiredState unpublished = used.ofSwarm(swarm("api"));
         assertThat(unpublished.network("ops")).as("for its endpoint").isPresent();
         assertThat(unpublished.detach("ops", "probe").release("ops").network("ops"))
                 .isEmpty();
-        Wanted left = used.detach("ops", "probe").release("ops");
+        DesiredState left = used.detach("ops", "probe").release("ops");
         assertThat(left.network("ops")).as("for its port").isPresent();
         assertThat(left.ofSwarm(Map.of()).network("ops")).isEmpty();
     }
 
     @Test
     void aPortOfTheSwarmTakesThePlaceOfTheFiles() {
-        Wanted before = wanted.reload(file(TWO_NETWORKS.replace("{name: web}", "{name: web, publish: [\"8080:80\"]}")));
-        Wanted after = before.ofSwarm(swarm("api", PublishedPort.tcp(8080, 80)));
+        DesiredState before =
+                wanted.reload(file(TWO_NETWORKS.replace("{name: web}", "{name: web, publish: [\"8080:80\"]}")));
+        DesiredState after = before.ofSwarm(swarm("api", PublishedPort.tcp(8080, 80)));
         assertThat(after.published("backend", "web")).isEmpty();
         assertThat(after.published("ops", "api")).containsExactly(PublishedPort.tcp(8080, 80));
     }
@@ -208,7 +209,7 @@ class WantedTest {
 
     @Test
     void aFileThatDoesNotGoWithWhatCommandsMadeIsRefused() {
-        Wanted withCommand =
+        DesiredState withCommand =
                 wanted.attach("backend", EndpointSpec.named("db").device("d").address("10.1.0.200"));
         refuses(
                 () -> withCommand.reload(file(TWO_NETWORKS.replace("10.1.0.0/24", "10.1.0.0/25"))),
@@ -233,7 +234,7 @@ class WantedTest {
                 gossip: {join: [192.168.39.2, 192.168.39.3]}
                 """);
         assertThat(wanted.needsRestart(file)).isEqualTo(List.of("dataPath.mtu", "gossip.join"));
-        assertThat(new Wanted(file).needsRestart(file)).isEmpty();
+        assertThat(new DesiredState(file).needsRestart(file)).isEmpty();
     }
 
     private static void refuses(Runnable step, String message) {

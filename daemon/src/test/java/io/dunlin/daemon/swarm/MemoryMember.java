@@ -21,8 +21,8 @@ import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmServices;
 import io.dunlin.swarm.overlay.SwarmSettings;
 import io.dunlin.swarm.tasks.JoinedNetworks;
-import io.dunlin.swarm.tasks.TaskKeeper;
-import io.dunlin.swarm.tasks.TaskLeader;
+import io.dunlin.swarm.tasks.Orchestrator;
+import io.dunlin.swarm.tasks.TaskAgent;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -45,8 +45,8 @@ final class MemoryMember implements Closeable {
     private final Host host;
     private final SwarmGossip gossip;
     private final ServiceKeeper offers;
-    private final TaskKeeper keeper;
-    private TaskLeader leader;
+    private final TaskAgent keeper;
+    private Orchestrator leader;
 
     MemoryMember(MemoryManagers managers, MemoryPlatform platform, Host host, String name, String address, Role role)
             throws IOException {
@@ -61,13 +61,13 @@ final class MemoryMember implements Closeable {
         offers = new ServiceKeeper(node, _ -> {});
         services = new SwarmServices(part, offers::offer, _ -> {});
         var networks = new JoinedNetworks(node, () -> offers.offer(services.now()));
-        keeper = new TaskKeeper(part, host, List.of(new Runner()), new Resources(4000, 1L << 32), networks, _ -> {});
-        leader = new TaskLeader(part, host, node, _ -> {});
+        keeper = new TaskAgent(part, host, List.of(new Runner()), new Resources(4000, 1L << 32), networks, _ -> {});
+        leader = new Orchestrator(part, host, node, _ -> {});
     }
 
     void restartScheduler() {
         leader.close();
-        leader = new TaskLeader(part, host, node, _ -> {});
+        leader = new Orchestrator(part, host, node, _ -> {});
     }
 
     List<String> troubles() {

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.overlay;
 
+import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.News;
 import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.ClusterState;
@@ -50,7 +50,7 @@ final class ManagedAddresses implements AddressAuthority {
     private final BooleanSupplier knowsCluster;
     private final AddressWishes wishes;
     private final HeldAddresses held = new HeldAddresses(this::claim);
-    private final Consumer<News> listener = this::heard;
+    private final Consumer<Assignments> listener = this::heard;
 
     /** Endpoints that the node has, or waits for. */
     private final Set<AddressWishes.Endpoint> expected = ConcurrentHashMap.newKeySet();
@@ -81,7 +81,7 @@ final class ManagedAddresses implements AddressAuthority {
                 });
     }
 
-    private void heard(News news) {
+    private void heard(Assignments news) {
         held.reconcile(news.view());
     }
 
@@ -99,7 +99,7 @@ final class ManagedAddresses implements AddressAuthority {
     }
 
     private Optional<NodeView> view() {
-        return membership.news().map(News::view);
+        return membership.news().map(Assignments::view);
     }
 
     // ------------------------------------------------------------------ networks
@@ -207,7 +207,7 @@ final class ManagedAddresses implements AddressAuthority {
         if (view().filter(view -> isGranted(view, endpoint, claimed)).isEmpty()) {
             ask(endpoint, claimed);
         }
-        News news = membership.await(heard -> isGranted(heard.view(), endpoint, claimed), NEWS);
+        Assignments news = membership.await(heard -> isGranted(heard.view(), endpoint, claimed), NEWS);
         List<Address> addresses = granted(news.view(), endpoint);
         held.put(endpoint, addresses);
         return addresses.stream().map(IpamAddresses::ip).toList();

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.overlay;
 
+import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.NetworkAllocations;
-import io.dunlin.cluster.manager.News;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -52,7 +52,7 @@ final class SwarmAllocations implements Allocations {
 
     private SwarmAllocations() {}
 
-    static Allocations of(Optional<News> news) {
+    static Allocations of(Optional<Assignments> news) {
         return news.flatMap(latest -> latest.allocations().map(all -> of(latest.view(), all)))
                 .orElseGet(SwarmAllocations::new);
     }

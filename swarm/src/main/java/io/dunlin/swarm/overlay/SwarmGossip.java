@@ -1,6 +1,6 @@
 package io.dunlin.swarm.overlay;
 
-import io.dunlin.cluster.manager.News;
+import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 public final class SwarmGossip implements AutoCloseable {
     private final SwarmPart membership;
     private final KeyRing keys;
-    private final Consumer<News> listener = this::heard;
+    private final Consumer<Assignments> listener = this::heard;
 
     private SwarmGossip(SwarmPart membership, KeyRing keys) {
         this.membership = membership;
@@ -36,7 +36,7 @@ public final class SwarmGossip implements AutoCloseable {
         return gossip;
     }
 
-    private void heard(News news) {
+    private void heard(Assignments news) {
         List<byte[]> now = news.gossipKeys();
         now.reversed().forEach(keys::install);
         var _ = keys.use(now.getFirst());
@@ -55,7 +55,7 @@ public final class SwarmGossip implements AutoCloseable {
      * @param advertise where managers and nodes reach this host
      */
     public GossipConfig config(String dataPath, String advertise) throws IOException {
-        News news = membership.news().orElseThrow();
+        Assignments news = membership.news().orElseThrow();
         boolean isLocal = isOfThisHost(advertise);
         GossipConfig config = GossipConfig.named(news.view().name())
                 .label(news.view().swarm())

@@ -1,8 +1,8 @@
 package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.News;
 import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -52,7 +52,7 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public Runnable watchAllocations(Runnable listener) {
-        Consumer<News> added = _ -> listener.run();
+        Consumer<Assignments> added = _ -> listener.run();
         membership.listen(added);
         return () -> membership.ignore(added);
     }

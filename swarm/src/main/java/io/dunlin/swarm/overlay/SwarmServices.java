@@ -1,6 +1,6 @@
 package io.dunlin.swarm.overlay;
 
-import io.dunlin.cluster.manager.News;
+import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -31,8 +31,8 @@ public final class SwarmServices implements AutoCloseable {
     private final Consumer<Map<String, List<OfferedService>>> offer;
     private final Troubles troubles;
     private final Troubles unreadable;
-    private final BlockingQueue<News> last = new ArrayBlockingQueue<>(1);
-    private final Consumer<News> listener = this::heard;
+    private final BlockingQueue<Assignments> last = new ArrayBlockingQueue<>(1);
+    private final Consumer<Assignments> listener = this::heard;
     private final Thread thread;
 
     /**
@@ -50,7 +50,7 @@ public final class SwarmServices implements AutoCloseable {
         part.listen(listener);
     }
 
-    private void heard(News news) {
+    private void heard(Assignments news) {
         last.clear();
         var _ = last.offer(news);
     }
@@ -58,7 +58,8 @@ public final class SwarmServices implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                News news = troubles.all().isEmpty() ? last.take() : last.poll(RETRY.toMillis(), TimeUnit.MILLISECONDS);
+                Assignments news =
+                        troubles.all().isEmpty() ? last.take() : last.poll(RETRY.toMillis(), TimeUnit.MILLISECONDS);
                 Optional.ofNullable(news).or(part::news).ifPresent(this::apply);
             }
         } catch (InterruptedException e) {
@@ -66,7 +67,7 @@ public final class SwarmServices implements AutoCloseable {
         }
     }
 
-    private void apply(News news) {
+    private void apply(Assignments news) {
         try {
             var skipped = new HashMap<String, String>();
             Map<String, List<OfferedService>> services = services(news.view(), skipped);

@@ -35,7 +35,7 @@ public final class TaskSettings {
                 replicas.spread(),
                 new Resources(Math.round(replicas.reservedCpus() * MILLI), replicas.reservedMemory()),
                 replicas.mostOnNode(),
-                new ServiceTasks.Renewal(
+                new ServiceTasks.UpdateConfig(
                         exchange.atATime(), exchange.pause(), exchange.isStartFirst(), exchange.isTakenBack()));
     }
 
@@ -48,7 +48,7 @@ public final class TaskSettings {
         for (String key : tasks.spread()) {
             replicas = replicas.spread(key);
         }
-        ServiceTasks.Renewal renewal = tasks.renewal();
+        ServiceTasks.UpdateConfig renewal = tasks.renewal();
         return replicas.reserve(
                         (double) tasks.reserved().milliCpus() / MILLI,
                         tasks.reserved().memoryBytes())

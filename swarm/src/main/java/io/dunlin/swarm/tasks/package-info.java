@@ -1,5 +1,5 @@
 /**
- * Tasks of a swarm: {@link io.dunlin.swarm.tasks.TaskKeeper} runs those of this node, and {@link io.dunlin.swarm.tasks.TaskLeader} plans those of all nodes while this one's manager leads.
+ * Tasks of a swarm: {@link io.dunlin.swarm.tasks.TaskAgent} runs those of this node, and {@link io.dunlin.swarm.tasks.Orchestrator} plans those of all nodes while this one's manager leads.
  */
 @NullMarked
 package io.dunlin.swarm.tasks;

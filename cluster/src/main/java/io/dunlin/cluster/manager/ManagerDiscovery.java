@@ -2,9 +2,9 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
-import io.dunlin.cluster.rpc.CallLinks;
-import io.dunlin.cluster.rpc.Calls;
 import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RpcClient;
+import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.Role;
 import java.io.Closeable;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /** Tells the other managers where this one is, and hears from them where all are: at its start, and again and again, as hosts get other addresses. */
-final class Meetings implements Closeable {
+final class ManagerDiscovery implements Closeable {
     private static final Duration PAUSE = Duration.ofSeconds(3);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -28,13 +28,13 @@ final class Meetings implements Closeable {
 
     private final String self;
     private final AddressBook book;
-    private final CallLinks calls;
+    private final RpcClient calls;
     private final Agreement swarm;
     private final Host host;
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
     private final Thread thread;
 
-    Meetings(String self, AddressBook book, CallLinks calls, Agreement swarm, Host host) {
+    ManagerDiscovery(String self, AddressBook book, RpcClient calls, Agreement swarm, Host host) {
         this.self = self;
         this.book = book;
         this.calls = calls;
@@ -90,7 +90,7 @@ final class Meetings implements Closeable {
 
     private void meet(String other, InetSocketAddress address) {
         byte[] question =
-                new ByteWriter().constant(Calls.MEET).bytes(book.toBytes()).toBytes();
+                new ByteWriter().constant(RpcMethod.MEET).bytes(book.toBytes()).toBytes();
         try {
             book.learn(calls.call(address, question, PATIENCE));
             failures.remove(other);

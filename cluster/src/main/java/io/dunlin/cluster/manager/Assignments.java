@@ -23,7 +23,7 @@ import java.util.Set;
  * <p>Nodes of version 0.2.0 expect the end after the keys, so only nodes that ask for allocations get them. An update
  * with allocations leaves out the view and the shards that the node has already.
  */
-public final class News {
+public final class Assignments {
     private static final int VIEW_DIGEST_BYTES = 32;
 
     private final long index;
@@ -31,19 +31,20 @@ public final class News {
     private final List<byte[]> gossipKeys;
     private final Optional<List<NetworkAllocations>> allocations;
 
-    News(long index, NodeView view, List<byte[]> gossipKeys) {
+    Assignments(long index, NodeView view, List<byte[]> gossipKeys) {
         this(index, view, gossipKeys, Optional.empty());
     }
 
-    private News(long index, NodeView view, List<byte[]> gossipKeys, Optional<List<NetworkAllocations>> allocations) {
+    private Assignments(
+            long index, NodeView view, List<byte[]> gossipKeys, Optional<List<NetworkAllocations>> allocations) {
         this.index = index;
         this.view = view;
         this.gossipKeys = List.copyOf(gossipKeys);
         this.allocations = allocations;
     }
 
-    News with(Optional<List<NetworkAllocations>> others) {
-        return new News(index, view, gossipKeys, others);
+    Assignments with(Optional<List<NetworkAllocations>> others) {
+        return new Assignments(index, view, gossipKeys, others);
     }
 
     /** The index in the managers' log up to which this is what was decided. */
@@ -116,7 +117,7 @@ public final class News {
      *
      * @throws MalformedBytes if these are no news, or those of a later version
      */
-    static News read(byte[] bytes) {
+    static Assignments read(byte[] bytes) {
         return read(bytes, Optional.empty());
     }
 
@@ -126,19 +127,20 @@ public final class News {
      * @param before the news whose digest the update was made for
      * @throws MalformedBytes if this is no update of them, or one of a later version
      */
-    static News read(byte[] update, Optional<News> before) {
+    static Assignments read(byte[] update, Optional<Assignments> before) {
         var in = new ByteReader(update);
         long index = in.number();
         byte[] viewBytes = in.raw();
         NodeView view = viewBytes.length == 0 && before.isPresent() ? before.get().view : NodeView.read(viewBytes);
         List<byte[]> keys = in.all(ByteReader::raw);
         if (in.isAtEnd()) {
-            return new News(index, view, keys);
+            return new Assignments(index, view, keys);
         }
         Map<Digest, Shard> known = new HashMap<>();
-        before.flatMap(News::allocations).ifPresent(all -> shards(all).forEach(one -> known.put(one.digest(), one)));
+        before.flatMap(Assignments::allocations)
+                .ifPresent(all -> shards(all).forEach(one -> known.put(one.digest(), one)));
         List<NetworkAllocations> allocations = in.all(each -> NetworkAllocations.read(each, known));
         in.end();
-        return new News(index, view, keys, Optional.of(allocations));
+        return new Assignments(index, view, keys, Optional.of(allocations));
     }
 }

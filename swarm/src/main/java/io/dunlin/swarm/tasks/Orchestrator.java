@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Plans the tasks of all nodes while this node's manager leads: whenever something has changed that counts for them. It runs on a thread of its own. */
-public final class TaskLeader implements AutoCloseable {
+public final class Orchestrator implements AutoCloseable {
     /** From one look to the next. A look at a state that has not changed costs next to nothing. */
     private static final Duration LOOK = Duration.ofMillis(100);
 
@@ -63,7 +63,7 @@ public final class TaskLeader implements AutoCloseable {
     }
 
     /** @param lines gets what happens, for people */
-    public TaskLeader(SwarmPart part, Host host, OverlayNode node, Consumer<String> lines) {
+    public Orchestrator(SwarmPart part, Host host, OverlayNode node, Consumer<String> lines) {
         this.part = part;
         this.host = host;
         this.lines = lines;

@@ -7,7 +7,7 @@ import java.util.Map;
  * Finds nodes that run twice, as where one's disk was copied: two processes ask in turn then, while after a restart the earlier one never asks again. For the thread that the
  * state belongs to.
  */
-final class Lives {
+final class CloneDetector {
     /** A question of an earlier life may arrive late once. Two processes come back again and again. */
     private static final int RETURNS = 3;
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param plan the node as it was started, and the networks that are wanted now
  */
-public record Wanted(NodePlan plan) {
+public record DesiredState(NodePlan plan) {
     /** Stands where the place in the file does, for what a command asked for. */
     static final String BY_COMMAND = "made by a command: ";
 
@@ -52,7 +52,7 @@ public record Wanted(NodePlan plan) {
      *
      * @throws BadInput the file is another node's, or does not go with what commands made
      */
-    public Wanted reload(NodePlan file) {
+    public DesiredState reload(NodePlan file) {
         String name = file.node().name();
         if (!name.equals(plan.node().name())) {
             throw new BadInput(file.place() + "node \"" + name + "\" is another one than \""
@@ -65,7 +65,7 @@ public record Wanted(NodePlan plan) {
             NodePlan.Network was = before.remove(network.name());
             networks.add(was == null ? network : withCommands(network, was));
         }
-        before.values().stream().flatMap(Wanted::leftBehind).forEach(networks::add);
+        before.values().stream().flatMap(DesiredState::leftBehind).forEach(networks::add);
         try {
             return checked(networks);
         } catch (BadInput e) {
@@ -78,10 +78,12 @@ public record Wanted(NodePlan plan) {
 
     private static NodePlan.Network withCommands(NodePlan.Network inFile, NodePlan.Network before) {
         Set<String> attached = Stream.concat(inFile.endpoints().stream(), inFile.remotes().stream())
-                .map(Wanted::folded)
+                .map(DesiredState::folded)
                 .collect(Collectors.toSet());
-        Set<String> offered = inFile.services().stream().map(Wanted::folded).collect(Collectors.toSet());
-        Set<String> published = inFile.ports().stream().map(Wanted::folded).collect(Collectors.toSet());
+        Set<String> offered =
+                inFile.services().stream().map(DesiredState::folded).collect(Collectors.toSet());
+        Set<String> published =
+                inFile.ports().stream().map(DesiredState::folded).collect(Collectors.toSet());
         return inFile.endpoints(joined(
                         inFile.endpoints(),
                         byCommand(before.endpoints()).filter(each -> !attached.contains(folded(each)))))
@@ -139,7 +141,7 @@ public record Wanted(NodePlan plan) {
      *
      * @throws BadInput it cannot be made beside what there is
      */
-    public Wanted create(NetworkSpec network) {
+    public DesiredState create(NetworkSpec network) {
         return create(network, false);
     }
 
@@ -148,7 +150,7 @@ public record Wanted(NodePlan plan) {
      *
      * @param hasGateway as of {@link NodePlan.Network}
      */
-    public Wanted create(NetworkSpec network, boolean hasGateway) {
+    public DesiredState create(NetworkSpec network, boolean hasGateway) {
         var created = new NodePlan.Network(BY_COMMAND, network, hasGateway, List.of(), List.of(), List.of(), List.of());
         return asked(joined(networks(), Stream.of(created)));
     }
@@ -158,7 +160,7 @@ public record Wanted(NodePlan plan) {
      *
      * @throws BadInput it does not go with what there is
      */
-    public Wanted with(NodePlan.Network network) {
+    public DesiredState with(NodePlan.Network network) {
         return checked(joined(networks(), Stream.of(network)));
     }
 
@@ -167,18 +169,18 @@ public record Wanted(NodePlan plan) {
      *
      * @param services by network
      */
-    public Wanted ofSwarm(Map<String, List<OfferedService>> services) {
+    public DesiredState ofSwarm(Map<String, List<OfferedService>> services) {
         return checked(new OfSwarm(services).in(networks()));
     }
 
     /** Wants no more what the node's swarm had, but for networks that endpoints are in: the next swarm, or the same, says it anew. */
-    public Wanted withoutSwarm() {
+    public DesiredState withoutSwarm() {
         return ofSwarm(Map.of());
     }
 
     /** Returns the same with a network that stays also without ports of the swarm. */
-    Wanted staying(String network) {
-        return new Wanted(plan.networks(changed(network, there -> there.place(BY_COMMAND))));
+    DesiredState staying(String network) {
+        return new DesiredState(plan.networks(changed(network, there -> there.place(BY_COMMAND))));
     }
 
     /**
@@ -186,7 +188,7 @@ public record Wanted(NodePlan plan) {
      *
      * @throws BadInput there is no such network, or it has endpoints
      */
-    public Wanted remove(String network) {
+    public DesiredState remove(String network) {
         NodePlan.Network there = require(network);
         if (!there.endpoints().isEmpty()) {
             throw new BadInput("network \"" + network + "\" has endpoints here: "
@@ -198,7 +200,7 @@ public record Wanted(NodePlan plan) {
     }
 
     /** Wants a network no more that a command asked for and that has no endpoint, unless its swarm publishes services there. */
-    public Wanted release(String network) {
+    public DesiredState release(String network) {
         boolean isUsed = network(network)
                 .filter(there -> isByCommand(there.place()) && there.endpoints().isEmpty())
                 .isEmpty();
@@ -215,7 +217,7 @@ public record Wanted(NodePlan plan) {
      *
      * @throws BadInput there is no such network, or the endpoint does not fit into it
      */
-    public Wanted attach(String network, EndpointSpec endpoint) {
+    public DesiredState attach(String network, EndpointSpec endpoint) {
         return attach(network, endpoint, null);
     }
 
@@ -224,7 +226,7 @@ public record Wanted(NodePlan plan) {
      *
      * @param gateway as of {@link NodePlan.Endpoint}
      */
-    public Wanted attach(String network, EndpointSpec endpoint, @Nullable Boolean gateway) {
+    public DesiredState attach(String network, EndpointSpec endpoint, @Nullable Boolean gateway) {
         var attached = new NodePlan.Endpoint(BY_COMMAND, endpoint, gateway);
         return asked(changed(network, there -> there.endpoints(joined(there.endpoints(), Stream.of(attached)))));
     }
@@ -234,7 +236,7 @@ public record Wanted(NodePlan plan) {
      *
      * @throws BadInput there is no such endpoint
      */
-    public Wanted detach(String network, String endpoint) {
+    public DesiredState detach(String network, String endpoint) {
         return checked(
                 changed(network, there -> there.endpoints(without(endpoint, there.endpoints(), "endpoint", network))));
     }
@@ -245,7 +247,7 @@ public record Wanted(NodePlan plan) {
      * @param published the host's ports that lead to it
      * @throws BadInput there is no such network, or the service does not fit into it
      */
-    public Wanted offer(String network, ServiceSpec service, List<PublishedPort> published) {
+    public DesiredState offer(String network, ServiceSpec service, List<PublishedPort> published) {
         return asked(changed(
                 network,
                 there -> there.services(joined(there.services(), Stream.of(new NodePlan.Service(BY_COMMAND, service))))
@@ -261,7 +263,7 @@ public record Wanted(NodePlan plan) {
      *
      * @throws BadInput there is no such network, or a port is another service's
      */
-    public Wanted publish(String network, String service, List<PublishedPort> published) {
+    public DesiredState publish(String network, String service, List<PublishedPort> published) {
         return asked(changed(
                 network,
                 there -> there.ports(joined(withoutPorts(there, service).ports(), ports(service, published)))));
@@ -294,7 +296,7 @@ public record Wanted(NodePlan plan) {
      *
      * @throws BadInput there is no such service
      */
-    public Wanted withdraw(String network, String service) {
+    public DesiredState withdraw(String network, String service) {
         return checked(changed(
                 network,
                 there ->
@@ -327,9 +329,9 @@ public record Wanted(NodePlan plan) {
     }
 
     /** Checks a change that a command asks for. A refusal does not tell the person who typed the command that it was one. */
-    private Wanted asked(List<NodePlan.Network> networks) {
+    private DesiredState asked(List<NodePlan.Network> networks) {
         try {
-            Wanted after = checked(networks);
+            DesiredState after = checked(networks);
             var deadEnds = new ArrayList<>(DeadEnds.ofNetworks(after.plan()));
             deadEnds.removeAll(DeadEnds.ofNetworks(plan)); // those of the file are not this command's fault
             if (!deadEnds.isEmpty()) {
@@ -347,9 +349,9 @@ public record Wanted(NodePlan plan) {
         return message.startsWith(BY_COMMAND) ? new BadInput(message.substring(BY_COMMAND.length()), refusal) : refusal;
     }
 
-    private Wanted checked(List<NodePlan.Network> networks) {
+    private DesiredState checked(List<NodePlan.Network> networks) {
         NodePlan changed = plan.networks(networks);
         PlanCheck.check(changed);
-        return new Wanted(changed);
+        return new DesiredState(changed);
     }
 }

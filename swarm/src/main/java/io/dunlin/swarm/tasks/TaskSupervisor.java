@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps one task running on this node until it is not wanted any more: it lives again and again ({@link TaskRun}), with pauses that grow. It has a thread of its own. */
-final class KeptTask {
+final class TaskSupervisor {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
@@ -52,7 +52,8 @@ final class KeptTask {
      *
      * @param after runs when nothing is left of the task
      */
-    KeptTask(Order order, TaskNetwork network, TaskRunner runner, TaskReports reports, Host host, Runnable after) {
+    TaskSupervisor(
+            Order order, TaskNetwork network, TaskRunner runner, TaskReports reports, Host host, Runnable after) {
         this.order = order;
         this.network = network;
         this.runner = runner;

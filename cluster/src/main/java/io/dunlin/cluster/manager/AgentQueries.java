@@ -3,8 +3,8 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.raft.Consensus;
-import io.dunlin.cluster.rpc.CallLinks;
-import io.dunlin.cluster.rpc.Calls;
+import io.dunlin.cluster.rpc.RpcClient;
+import io.dunlin.cluster.rpc.RpcMethod;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -22,8 +22,8 @@ import java.util.concurrent.TimeoutException;
  *
  * @param asked what has not been answered yet, by its number
  */
-record Errands(
-        Consensus consensus, Watches watches, AddressBook book, CallLinks calls, Host host, Map<Long, Asked> asked) {
+record AgentQueries(
+        Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host, Map<Long, Asked> asked) {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     /** A node that was just told something is there again by then. */
@@ -32,7 +32,7 @@ record Errands(
     /** A question to a node. */
     record Asked(String node, CompletableFuture<byte[]> answer) {}
 
-    Errands(Consensus consensus, Watches watches, AddressBook book, CallLinks calls, Host host) {
+    AgentQueries(Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host) {
         this(consensus, watches, book, calls, host, new ConcurrentHashMap<>());
     }
 
@@ -65,8 +65,11 @@ record Errands(
 
     /** Gives it to all managers, as the node may wait at any of them. */
     private void send(String self, String node, byte[] errand) throws IOException {
-        byte[] question =
-                new ByteWriter().constant(Calls.CARRY).text(node).raw(errand).toBytes();
+        byte[] question = new ByteWriter()
+                .constant(RpcMethod.CARRY)
+                .text(node)
+                .raw(errand)
+                .toBytes();
         try (var others = Executors.newVirtualThreadPerTaskExecutor()) {
             for (InetSocketAddress manager : book.others(self)) {
                 others.execute(() -> {

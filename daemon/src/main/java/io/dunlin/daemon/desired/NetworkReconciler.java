@@ -18,15 +18,15 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A node's networks as they are {@link Wanted}: when that changes, what sets the old and the new state apart is taken down and put up, and nothing
+ * A node's networks as they are {@link DesiredState}: when that changes, what sets the old and the new state apart is taken down and put up, and nothing
  * else is touched. Any thread; one change at a time.
  */
-public final class KeptNetworks {
+public final class NetworkReconciler {
     private final OverlayNode node;
     private final Upkeep upkeep;
     private final Consumer<String> lines;
     private final Map<String, KeptNetwork> networks = new ConcurrentHashMap<>();
-    private volatile Wanted wanted;
+    private volatile DesiredState wanted;
 
     /** Networks that stay whatever a file or a command says. */
     private final Set<Hold> held = ConcurrentHashMap.newKeySet();
@@ -46,9 +46,9 @@ public final class KeptNetworks {
      *
      * @param lines gets one for each change, for people
      */
-    public KeptNetworks(OverlayNode node, NodePlan plan, Upkeep upkeep, Consumer<String> lines) {
+    public NetworkReconciler(OverlayNode node, NodePlan plan, Upkeep upkeep, Consumer<String> lines) {
         this.node = node;
-        this.wanted = new Wanted(plan);
+        this.wanted = new DesiredState(plan);
         this.upkeep = upkeep;
         this.lines = lines;
     }
@@ -65,7 +65,7 @@ public final class KeptNetworks {
     }
 
     /** Returns the networks that the node is to have now, and what is to be in them. */
-    public Wanted wanted() {
+    public DesiredState wanted() {
         return wanted;
     }
 
@@ -90,9 +90,9 @@ public final class KeptNetworks {
      * @param step makes the new state of the present one
      * @throws BadInput it cannot be, and everything is wanted as before
      */
-    public synchronized Change change(UnaryOperator<Wanted> step) {
-        Wanted before = wanted;
-        Wanted after = withHeld(before, step.apply(before), step);
+    public synchronized Change change(UnaryOperator<DesiredState> step) {
+        DesiredState before = wanted;
+        DesiredState after = withHeld(before, step.apply(before), step);
         var difference = Difference.between(before.networks(), after.networks());
         try {
             takeDown(difference);
@@ -125,8 +125,8 @@ public final class KeptNetworks {
     }
 
     /** @param after what the step makes of {@code before} */
-    private Wanted withHeld(Wanted before, Wanted after, UnaryOperator<Wanted> step) {
-        Wanted whole = after;
+    private DesiredState withHeld(DesiredState before, DesiredState after, UnaryOperator<DesiredState> step) {
+        DesiredState whole = after;
         for (NodePlan.Network network : before.networks()) {
             Optional<Hold> user = held.stream()
                     .filter(each -> each.network().equals(network.name()))
@@ -150,7 +150,7 @@ public final class KeptNetworks {
      * @param back takes the step back, if waiting cannot mend what is wrong with it
      * @throws BadInput that is so
      */
-    public void ask(UnaryOperator<Wanted> step, UnaryOperator<Wanted> back) throws IOException {
+    public void ask(UnaryOperator<DesiredState> step, UnaryOperator<DesiredState> back) throws IOException {
         try {
             Change change = change(step);
             try {
@@ -162,7 +162,7 @@ public final class KeptNetworks {
                 throw e;
             }
         } catch (BadInput e) {
-            throw Wanted.toCommand(e);
+            throw DesiredState.toCommand(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("the node is ending", e);
@@ -213,7 +213,7 @@ public final class KeptNetworks {
     }
 
     /** Has everything as it was before a change that failed half-way. A network that cannot be had again is wanted no more, and the next reload wants it. */
-    private void putBack(Wanted before, Difference back) {
+    private void putBack(DesiredState before, Difference back) {
         takeDown(back);
         Set<Difference.Item> up = back.putUp();
         var there = new ArrayList<NodePlan.Network>();
@@ -230,6 +230,6 @@ public final class KeptNetworks {
                 }
             }
         }
-        wanted = new Wanted(before.plan().networks(there));
+        wanted = new DesiredState(before.plan().networks(there));
     }
 }

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code overlay-node run} keeps running: the host's place in a swarm, and its node, once that has somewhere to be. */
-public final class HostProcess implements SwarmHost.Node, AutoCloseable {
+public final class Daemon implements SwarmHost.Node, AutoCloseable {
     private static final String IDLE =
             "no node runs here yet: \"overlay-node swarm init\" begins a swarm, and \"swarm join\" joins one";
 
@@ -30,7 +30,7 @@ public final class HostProcess implements SwarmHost.Node, AutoCloseable {
     private final Consumer<String> steps;
     private final SwarmHost swarm;
     private final ControlDesk desk;
-    private volatile @Nullable LastingNode node;
+    private volatile @Nullable NodeSupervisor node;
     private volatile @Nullable WatchPorts watchPorts;
 
     /**
@@ -44,7 +44,7 @@ public final class HostProcess implements SwarmHost.Node, AutoCloseable {
      * @param mayReveal whether whoever has the control socket may see keys
      * @param steps gets one line for each step, on any thread
      */
-    public HostProcess(
+    public Daemon(
             String name,
             Optional<Supplier<NodePlan>> file,
             UnaryOperator<NodePlan> given,
@@ -80,7 +80,7 @@ public final class HostProcess implements SwarmHost.Node, AutoCloseable {
      * @return the node, which is not ready yet; empty: the host is in no swarm, and has no file that says where else to be
      * @throws BadInput if this system does not go with what is asked for
      */
-    public Optional<LastingNode> start(Optional<NodePlan> read) throws IOException {
+    public Optional<NodeSupervisor> start(Optional<NodePlan> read) throws IOException {
         swarm.resume();
         Optional<NodePlan> plan = read.or(this::plan);
         if (plan.isEmpty()) {
@@ -95,9 +95,9 @@ public final class HostProcess implements SwarmHost.Node, AutoCloseable {
         return file.map(Supplier::get).or(() -> swarm.plan().map(given));
     }
 
-    private LastingNode start(NodePlan plan) {
+    private NodeSupervisor start(NodePlan plan) {
         Supplier<NodePlan> next = () -> plan().orElse(plan);
-        var started = new LastingNode(
+        var started = new NodeSupervisor(
                 plan,
                 next,
                 each -> RunningNode.start(
@@ -126,7 +126,7 @@ public final class HostProcess implements SwarmHost.Node, AutoCloseable {
 
     @Override
     public void restart(String why) throws IOException {
-        LastingNode here = node;
+        NodeSupervisor here = node;
         Optional<NodePlan> plan = plan();
         if (here != null && plan.isPresent()) {
             here.restart(why);
@@ -136,12 +136,12 @@ public final class HostProcess implements SwarmHost.Node, AutoCloseable {
             desk.rest(IDLE);
             steps.accept("node " + name + " has ended: " + why);
         } else if (plan.isPresent()) {
-            LastingNode started = start(plan.get());
+            NodeSupervisor started = start(plan.get());
             Thread.ofPlatform().daemon().name("warm-up").start(() -> warmUpWhenReady(started));
         }
     }
 
-    private void warmUpWhenReady(LastingNode started) {
+    private void warmUpWhenReady(NodeSupervisor started) {
         try {
             started.awaitReady();
             warmUp(started);
@@ -153,7 +153,7 @@ public final class HostProcess implements SwarmHost.Node, AutoCloseable {
     }
 
     /** Has the data path compiled before traffic comes, once nobody needs the processors. */
-    public void warmUp(LastingNode started) throws InterruptedException {
+    public void warmUp(NodeSupervisor started) throws InterruptedException {
         SpareTime.ofThisMachine().await();
         try {
             if (started.running().warmUp()) {
@@ -168,7 +168,7 @@ public final class HostProcess implements SwarmHost.Node, AutoCloseable {
 
     /** Has the node read its file again, and says what that changed. */
     public void reload(String why) {
-        LastingNode here = node;
+        NodeSupervisor here = node;
         if (here != null) {
             here.reload(why);
         } else {
@@ -179,7 +179,7 @@ public final class HostProcess implements SwarmHost.Node, AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        LastingNode here = node;
+        NodeSupervisor here = node;
         try {
             swarm.endTasks();
         } catch (IOException e) {

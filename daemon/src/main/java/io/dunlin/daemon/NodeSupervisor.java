@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The node that {@code overlay-node run} keeps running. Where its file names an interface, it moves along when that gets another address, also while it is
  * still starting: it ends, and starts anew there with all that it had, commands' networks and endpoints among it. Workloads keep their addresses.
  */
-public final class LastingNode implements AutoCloseable {
+public final class NodeSupervisor implements AutoCloseable {
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final Duration GOODBYE = Duration.ofSeconds(2);
 
@@ -55,7 +55,7 @@ public final class LastingNode implements AutoCloseable {
      * @param file reads the node's file again
      * @param gossip how the node of a plan gossips; empty: it does not
      */
-    LastingNode(
+    NodeSupervisor(
             NodePlan plan,
             Supplier<NodePlan> file,
             Start start,

@@ -1,13 +1,13 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.handlers.Participation;
 import java.io.IOException;
 import java.util.function.Consumer;
 
 /** Something on the host that a node serves beside its file and commands: a container engine. */
-public interface Companion {
+public interface Integration {
     /** Gives the node what it needs for that, before it starts. */
     default NodePlan completed(NodePlan plan) throws IOException {
         return plan;
@@ -19,5 +19,6 @@ public interface Companion {
      * @param participation which networks the node takes part in as endpoints come and go
      * @param lines gets one for each change, for people
      */
-    Belonging.Care attend(Participation participation, KeptNetworks networks, NodePlan plan, Consumer<String> lines);
+    ClusterMode.Care attend(
+            Participation participation, NetworkReconciler networks, NodePlan plan, Consumer<String> lines);
 }

@@ -4,9 +4,9 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.raft.Quorum;
-import io.dunlin.cluster.rpc.CallLinks;
-import io.dunlin.cluster.rpc.Calls;
 import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RpcClient;
+import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /** Has requests decided, by this manager or by the one that leads, and goes on through a change of leader. */
-final class Decider {
+final class Proposer {
     private static final Duration OF_LEADER = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -30,12 +30,12 @@ final class Decider {
 
     private final Consensus consensus;
     private final AddressBook managers;
-    private final CallLinks calls;
+    private final RpcClient calls;
     private final Host host;
     private final Duration patience;
 
     /** @param patience how long a change may wait for a leader */
-    Decider(Consensus consensus, AddressBook managers, CallLinks calls, Host host, Duration patience) {
+    Proposer(Consensus consensus, AddressBook managers, RpcClient calls, Host host, Duration patience) {
         this.host = host;
         this.consensus = consensus;
         this.managers = managers;
@@ -96,8 +96,10 @@ final class Decider {
     private Outcome forward(Peer leader, Request request) throws IOException {
         InetSocketAddress address = managers.find(leader.node())
                 .orElseThrow(() -> new IOException("nobody knows where manager " + leader.node() + " is"));
-        byte[] call =
-                new ByteWriter().constant(Calls.DECIDE).raw(request.toBytes()).toBytes();
+        byte[] call = new ByteWriter()
+                .constant(RpcMethod.DECIDE)
+                .raw(request.toBytes())
+                .toBytes();
         return Outcome.read(calls.call(address, call, OF_LEADER));
     }
 

@@ -9,8 +9,8 @@ import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
 import java.io.IOException;
 
-/** How a client speaks on its connection: a line of JSON each way, or {@linkplain HttpSpeech HTTP} with the same JSON. */
-interface Speech {
+/** How a client speaks on its connection: a line of JSON each way, or {@linkplain HttpFraming HTTP} with the same JSON. */
+interface Framing {
 
     /** Made when the first client speaks: its 250 classes are no part of a node's start. */
     JsonMapper JSON = JsonMapper.builder()
@@ -39,7 +39,7 @@ interface Speech {
     }
 
     /** A line of JSON each way. */
-    Speech LINES = new Speech() {
+    Framing LINES = new Framing() {
         @Override
         public JsonNode request(String first, LineChannel lines) throws IOException {
             return JSON.readTree(first);
@@ -57,8 +57,8 @@ interface Speech {
     };
 
     /** Finds out how a client speaks from its first line. */
-    static Speech of(String first) {
-        return HttpRequest.isSpoken(first) ? new HttpSpeech() : LINES;
+    static Framing of(String first) {
+        return HttpRequest.isSpoken(first) ? new HttpFraming() : LINES;
     }
 
     /**

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /** The port that a manager listens on. Each connection has a virtual thread, which answers one call after the other. */
-public final class Gate implements Closeable {
+public final class RpcServer implements Closeable {
     /** Connections that have not shown yet who they are, or have no certificate. Beyond it the oldest one ends: whoever belongs here needs milliseconds. */
     private static final int MOST_STRANGERS = 64;
 
@@ -63,7 +63,7 @@ public final class Gate implements Closeable {
         byte[] answer(Optional<X509Certificate> shown, byte[] question) throws IOException;
     }
 
-    private Gate(ServerSocket server, Supplier<SSLContext> tls, Supplier<Callee> callees) {
+    private RpcServer(ServerSocket server, Supplier<SSLContext> tls, Supplier<Callee> callees) {
         this.server = server;
         this.tls = tls;
         this.callees = callees;
@@ -76,7 +76,7 @@ public final class Gate implements Closeable {
      * @param callees one for each connection
      * @throws IOException if the port is taken
      */
-    public static Gate open(InetSocketAddress at, Supplier<SSLContext> tls, Supplier<Callee> callees)
+    public static RpcServer open(InetSocketAddress at, Supplier<SSLContext> tls, Supplier<Callee> callees)
             throws IOException {
         var server = new ServerSocket();
         try {
@@ -89,8 +89,8 @@ public final class Gate implements Closeable {
         return serve(server, tls, callees);
     }
 
-    static Gate serve(ServerSocket server, Supplier<SSLContext> tls, Supplier<Callee> callees) {
-        var gate = new Gate(server, tls, callees);
+    static RpcServer serve(ServerSocket server, Supplier<SSLContext> tls, Supplier<Callee> callees) {
+        var gate = new RpcServer(server, tls, callees);
         Thread.ofVirtual().name("dunlin-gate").start(gate::run);
         return gate;
     }

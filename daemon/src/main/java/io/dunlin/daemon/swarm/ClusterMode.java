@@ -2,7 +2,7 @@ package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.KeptNetworks;
+import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** What a node belongs to, beside what its file says: a swarm, or nothing. */
-public interface Belonging {
+public interface ClusterMode {
     /** A node outside of any swarm: its file says everything. */
-    Belonging NOTHING = new Belonging() {
+    ClusterMode NOTHING = new ClusterMode() {
         @Override
         public OverlayNode start(NodePlan plan) throws IOException {
             return OverlayNode.start(plan.node(), plan.options());
@@ -31,7 +31,7 @@ public interface Belonging {
         }
 
         @Override
-        public Care attend(OverlayNode node, KeptNetworks networks, NodePlan plan, Consumer<String> lines) {
+        public Care attend(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> lines) {
             return List::of;
         }
     };
@@ -50,10 +50,10 @@ public interface Belonging {
      *
      * @param lines gets one for each change, for people
      */
-    Care attend(OverlayNode node, KeptNetworks networks, NodePlan plan, Consumer<String> lines);
+    Care attend(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> lines);
 
     /** The same with something that the node serves beside. */
-    default Belonging with(Companion companion) {
+    default ClusterMode with(Integration companion) {
         return new Accompanied(this, companion);
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Has those vote who are managers by the state. The leader takes one step at a time towards that, whenever MicroRaft reports, which is each second at the least.
  * For MicroRaft's thread.
  */
-final class Seats implements RaftNodeReportListener {
+final class VoterReconciler implements RaftNodeReportListener {
     /** A new manager may lack so many entries and vote: those come in with the next message. */
     private static final long CAUGHT_UP = 100;
 
@@ -35,7 +35,7 @@ final class Seats implements RaftNodeReportListener {
     private final Clock clock;
     private @Nullable RaftNode node;
 
-    Seats(Supplier<ClusterState> state, Clock clock) {
+    VoterReconciler(Supplier<ClusterState> state, Clock clock) {
         this.state = state;
         this.clock = clock;
     }

@@ -9,7 +9,7 @@ import java.util.List;
  * What one task of a service is there for: the second of three, or the one on a certain node. Usually a seat has one task, and two while one makes way for another: the one that was there runs
  * until the next one does.
  */
-final class Seat {
+final class Slot {
     /** The number of the seat in its service, from 1; 0: the service runs on every node. */
     final int slot;
 
@@ -19,7 +19,7 @@ final class Seat {
     /** Whether a task of it is being ended on a node that is there. */
     boolean isEnding;
 
-    Seat(int slot) {
+    Slot(int slot) {
         this.slot = slot;
     }
 

@@ -4,11 +4,11 @@ import io.dunlin.cluster.state.ClusterState;
 import java.io.IOException;
 
 /** Has one manager go on alone, when so many others are lost for good that nothing can be decided with them. */
-public final class Survivor {
+public final class ForceNewCluster {
     /** Workers may have heard of more than was kept, and listen to no manager that is behind that. */
     private static final long GAP = 1_000_000;
 
-    private Survivor() {}
+    private ForceNewCluster() {}
 
     /**
      * Makes the files of a manager that begins alone, with the state of a swarm that was kept elsewhere.

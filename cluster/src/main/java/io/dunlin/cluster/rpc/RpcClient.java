@@ -19,13 +19,13 @@ import javax.net.ssl.SSLContext;
  * Calls managers, over connections that are kept: a handshake takes ten times as long as a call. One that was idle is asked first whether it still leads to a manager: where a
  * host was cut off, TCP finds that out after a quarter of an hour. Any thread.
  */
-public final class CallLinks implements Closeable {
+public final class RpcClient implements Closeable {
     private static final Duration FRESH = Duration.ofSeconds(1);
 
     /** The time in which a host accepts a connection, or answers a ping. */
     private static final Duration MOMENT = Duration.ofSeconds(2);
 
-    private static final byte[] PING = new ByteWriter().constant(Calls.PING).toBytes();
+    private static final byte[] PING = new ByteWriter().constant(RpcMethod.PING).toBytes();
 
     private final Supplier<SSLContext> tls;
     private final LongSupplier nanoClock;
@@ -41,7 +41,7 @@ public final class CallLinks implements Closeable {
      * @param tls asked for each connection, as certificates are renewed
      * @param nanoClock monotonic
      */
-    public CallLinks(Supplier<SSLContext> tls, LongSupplier nanoClock) {
+    public RpcClient(Supplier<SSLContext> tls, LongSupplier nanoClock) {
         this.tls = tls;
         this.nanoClock = nanoClock;
     }

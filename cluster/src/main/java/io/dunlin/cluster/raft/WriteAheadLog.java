@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
  * Records in a file that only grows: mark (4) │ length (4) │ CRC-32C of the length and the record (4) │ record. A crash may tear the last ones, which are cut
  * off then. A record that is torn while a later one is whole was durable once: the disk has lost it. An instance reads a file one record at a time.
  */
-final class Journal {
+final class WriteAheadLog {
     private static final int MARK = 0x444C_4F47; // "DLOG"
     private static final int HEAD = 3 * Integer.BYTES;
     private static final int BLOCK_BYTES = 64 << 10;
@@ -21,7 +21,7 @@ final class Journal {
     private final String file;
     private final long size;
 
-    Journal(ManagerFiles files, String file) throws IOException {
+    WriteAheadLog(ManagerFiles files, String file) throws IOException {
         this.files = files;
         this.file = file;
         this.size = files.size(file);
@@ -57,7 +57,7 @@ final class Journal {
      * @throws DamagedLog if it has anything else
      */
     static <T> Optional<T> single(ManagerFiles files, String file, Function<ByteReader, T> parser) throws IOException {
-        var journal = new Journal(files, file);
+        var journal = new WriteAheadLog(files, file);
         if (journal.size == 0) {
             if (files.read(file).isPresent()) {
                 throw new DamagedLog(file, "is damaged: it is empty");

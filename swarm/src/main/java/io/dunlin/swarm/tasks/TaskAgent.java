@@ -1,7 +1,7 @@
 package io.dunlin.swarm.tasks;
 
+import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.News;
 import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the tasks that managers give to this node. What managers say is looked at on a thread of its own, and each task has another one. */
-public final class TaskKeeper implements AutoCloseable {
+public final class TaskAgent implements AutoCloseable {
     /** Without news it looks again, as something may have failed here that does not any more. */
     private static final Duration LOOK = Duration.ofSeconds(5);
 
@@ -66,9 +66,9 @@ public final class TaskKeeper implements AutoCloseable {
     /** Why a task could not be begun, by its id, so that the managers are told once; on the thread. */
     private final Map<String, String> refused = new HashMap<>();
 
-    private final Map<String, KeptTask> kept = new HashMap<>(); // by id, under this
-    private final BlockingQueue<News> last = new ArrayBlockingQueue<>(1);
-    private final Consumer<News> listener = this::heard;
+    private final Map<String, TaskSupervisor> kept = new HashMap<>(); // by id, under this
+    private final BlockingQueue<Assignments> last = new ArrayBlockingQueue<>(1);
+    private final Consumer<Assignments> listener = this::heard;
     private final Thread thread;
     private @Nullable List<String> offered; // on the thread
     private boolean isClosed; // under this
@@ -80,7 +80,7 @@ public final class TaskKeeper implements AutoCloseable {
      * @param room that its tasks may reserve
      * @param lines gets what happens, for people
      */
-    public TaskKeeper(
+    public TaskAgent(
             SwarmPart part,
             Host host,
             List<TaskRunner> runners,
@@ -126,7 +126,7 @@ public final class TaskKeeper implements AutoCloseable {
         return OutputQuestion.answer(TaskOutput.NOTHING);
     }
 
-    private void heard(News news) {
+    private void heard(Assignments news) {
         last.clear();
         var _ = last.offer(news);
     }
@@ -134,7 +134,7 @@ public final class TaskKeeper implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                News news = last.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS);
+                Assignments news = last.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS);
                 reconcile(Optional.ofNullable(news));
             }
         } catch (InterruptedException e) {
@@ -142,9 +142,9 @@ public final class TaskKeeper implements AutoCloseable {
         }
     }
 
-    private void reconcile(Optional<News> news) {
+    private void reconcile(Optional<Assignments> news) {
         try {
-            Optional<News> now = news.or(part::news);
+            Optional<Assignments> now = news.or(part::news);
             if (part.isRemoved()) {
                 endAll(); // others have them
             } else if (now.isPresent() && now.get().view().tasks().isPresent()) {
@@ -157,7 +157,7 @@ public final class TaskKeeper implements AutoCloseable {
     }
 
     private synchronized void endAll() {
-        kept.values().forEach(KeptTask::end);
+        kept.values().forEach(TaskSupervisor::end);
     }
 
     private void settle(NodeView view, List<NodeView.Task> tasks) {
@@ -195,7 +195,7 @@ public final class TaskKeeper implements AutoCloseable {
     private void offer() {
         List<String> kinds = Stream.concat(
                         ready.all().stream().map(TaskRunner::kind),
-                        kept.values().stream().map(KeptTask::kind))
+                        kept.values().stream().map(TaskSupervisor::kind))
                 .distinct()
                 .sorted()
                 .toList();
@@ -239,10 +239,10 @@ public final class TaskKeeper implements AutoCloseable {
             TaskRunner runner = Optional.ofNullable(runners.get(spec.kind()))
                     .orElseThrow(() -> new IllegalArgumentException("this node runs no tasks of kind " + spec.kind()));
             String name = service.get().name();
-            var order = new KeptTask.Order(
+            var order = new TaskSupervisor.Order(
                     task.id(), name, task.slot(), spec, ports(service.get()), new FetchedSecrets(part));
             lines.accept("service " + name + " has a task here: " + spec);
-            var added = new KeptTask(
+            var added = new TaskSupervisor(
                     order, new TaskNetwork(networks, network.get()), runner, reports, host, () -> ended(order, runner));
             kept.put(task.id(), added);
             added.start();
@@ -265,7 +265,7 @@ public final class TaskKeeper implements AutoCloseable {
         }
     }
 
-    private void ended(KeptTask.Order task, TaskRunner runner) {
+    private void ended(TaskSupervisor.Order task, TaskRunner runner) {
         lines.accept("a task of service " + task.service() + " has ended here");
         synchronized (this) {
             kept.remove(task.id());
@@ -318,12 +318,12 @@ public final class TaskKeeper implements AutoCloseable {
     private void endTasks() throws InterruptedException {
         reports.offer(new TaskMeans(List.of(), room)); // else managers would give it its own tasks back
         reports.flush(FAREWELL);
-        Set<KeptTask> all;
+        Set<TaskSupervisor> all;
         synchronized (this) {
             all = new HashSet<>(kept.values());
         }
-        all.forEach(KeptTask::endWithHost);
-        for (KeptTask task : all) {
+        all.forEach(TaskSupervisor::endWithHost);
+        for (TaskSupervisor task : all) {
             task.join();
         }
         reports.flush(FAREWELL);
@@ -336,7 +336,7 @@ public final class TaskKeeper implements AutoCloseable {
         thread.interrupt();
         synchronized (this) {
             isClosed = true;
-            kept.values().forEach(KeptTask::letGo);
+            kept.values().forEach(TaskSupervisor::letGo);
         }
         reports.close();
     }

@@ -5,9 +5,9 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
-import io.dunlin.cluster.rpc.Calls;
-import io.dunlin.cluster.rpc.Gate;
 import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RpcMethod;
+import io.dunlin.cluster.rpc.RpcServer;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
@@ -27,14 +27,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Serves the RPCs that a manager gets on one connection. None runs before the {@link Authorizer} has allowed it. */
-final class Caller implements Gate.Callee {
+final class RpcHandler implements RpcServer.Callee {
     /** How long a node waits for news before it asks again: less than a connection may be silent. */
     private static final Duration WATCHED = Duration.ofSeconds(20);
 
     private static final byte[] NOTHING = new byte[0];
 
     /** Calls that wait and then return keys. A node that is removed or locked out meanwhile must not get those. */
-    private static final Set<Calls> AUTHORIZED_TWICE = Set.of(Calls.RENEW, Calls.SECRET, Calls.ROOT_KEY);
+    private static final Set<RpcMethod> AUTHORIZED_TWICE =
+            Set.of(RpcMethod.RENEW, RpcMethod.SECRET, RpcMethod.ROOT_KEY);
 
     private final Office office;
     private final Authorizer authorizer;
@@ -43,30 +44,30 @@ final class Caller implements Gate.Callee {
     record Office(
             Agreement swarm,
             Consensus consensus,
-            Decider decider,
+            Proposer decider,
             Registrar registrar,
             Identity identity,
             Watches watches,
-            Lives lives,
-            SignsOfLife signs,
-            Errands errands,
+            CloneDetector lives,
+            LivenessCheck signs,
+            AgentQueries errands,
             Vault vault,
             AddressBook book,
             Clock clock) {}
 
-    Caller(Office office) {
+    RpcHandler(Office office) {
         this.office = office;
         this.authorizer =
                 new Authorizer(office.swarm, office.consensus, office.identity, office.registrar.roots(), office.clock);
     }
 
     @Override
-    public Optional<Gate.Client> identify(Optional<X509Certificate> shown) {
+    public Optional<RpcServer.Client> identify(Optional<X509Certificate> shown) {
         try {
             Subject subject = authorizer.subject(shown);
             String node = subject.node();
             return office.consensus.isMember(node) || !office.swarm.read(state -> state.wasRemoved(node))
-                    ? Optional.of(new Gate.Client(node, subject.role() == Role.MANAGER))
+                    ? Optional.of(new RpcServer.Client(node, subject.role() == Role.MANAGER))
                     : Optional.empty();
         } catch (IOException e) {
             return Optional.empty(); // it may still join, or renew its certificate, and else hears why not
@@ -76,7 +77,7 @@ final class Caller implements Gate.Callee {
     @Override
     public byte[] answer(Optional<X509Certificate> shown, byte[] question) throws IOException {
         var in = new ByteReader(question);
-        Calls call = in.constant(Calls.class);
+        RpcMethod call = in.constant(RpcMethod.class);
         authorizer.authorize(call, shown, question);
         byte[] answer = serve(call, shown, in);
         if (AUTHORIZED_TWICE.contains(call)) {
@@ -85,7 +86,7 @@ final class Caller implements Gate.Callee {
         return answer;
     }
 
-    private byte[] serve(Calls call, Optional<X509Certificate> shown, ByteReader in) throws IOException {
+    private byte[] serve(RpcMethod call, Optional<X509Certificate> shown, ByteReader in) throws IOException {
         return switch (call) {
             case JOIN -> office.registrar.join(in).toBytes();
             case RENEW -> office.registrar.renew(shown.orElseThrow(), in.raw()).toBytes();
@@ -155,8 +156,8 @@ final class Caller implements Gate.Callee {
         if (office.consensus.leader().isEmpty()) {
             throw new IOException("this manager follows no leader: others may know more");
         }
-        CompletableFuture<News> news = office.swarm.read(state -> office.consensus.applied() < since
-                ? CompletableFuture.<News>failedFuture(new IOException("this manager is behind"))
+        CompletableFuture<Assignments> news = office.swarm.read(state -> office.consensus.applied() < since
+                ? CompletableFuture.<Assignments>failedFuture(new IOException("this manager is behind"))
                 : office.watches.next(state, node, known, wantsAllocations));
         byte[] now = new byte[0];
         try {

@@ -1,7 +1,7 @@
 package io.dunlin.cluster.rpc;
 
 /** The RPCs of a manager, each with the role that it requires. Append only: the position is the number on the wire. */
-public enum Calls {
+public enum RpcMethod {
     /** A node without a certificate shows a token, and gets one. */
     JOIN(Access.ANYONE),
     /** A node gets another certificate, also if its own has expired. */
@@ -33,7 +33,7 @@ public enum Calls {
 
     private final Access access;
 
-    Calls(Access access) {
+    RpcMethod(Access access) {
         this.access = access;
     }
 

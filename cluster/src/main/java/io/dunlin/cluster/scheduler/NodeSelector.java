@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the nodes for one service's tasks, one after the other. A task goes where the service has fewest, then where there are fewest at all. */
-final class Choice {
+final class NodeSelector {
     private final String service;
     private final ServiceTasks wanted;
     private final Collection<Candidate> candidates;
@@ -20,7 +20,7 @@ final class Choice {
     /** The groups that a node is in, outermost first, for the service's {@linkplain ServiceTasks#spread preferences}. */
     private final Map<Candidate, List<String>> groups = new HashMap<>();
 
-    Choice(String service, ServiceTasks wanted, Collection<Candidate> candidates) {
+    NodeSelector(String service, ServiceTasks wanted, Collection<Candidate> candidates) {
         this.service = service;
         this.wanted = wanted;
         this.candidates = candidates;

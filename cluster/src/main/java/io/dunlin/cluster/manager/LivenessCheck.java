@@ -4,8 +4,8 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
 import io.dunlin.cluster.raft.Consensus;
-import io.dunlin.cluster.rpc.CallLinks;
-import io.dunlin.cluster.rpc.Calls;
+import io.dunlin.cluster.rpc.RpcClient;
+import io.dunlin.cluster.rpc.RpcMethod;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
  * @param book where the other managers are
  * @param counts how often nodes had asked when they were last looked for
  */
-record SignsOfLife(
-        Consensus consensus, Watches watches, AddressBook book, CallLinks calls, Host host, Map<String, Count> counts) {
+record LivenessCheck(
+        Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host, Map<String, Count> counts) {
     /** The time that a node takes to ask again. */
     private static final Duration MOMENT = Duration.ofMillis(250);
 
@@ -36,7 +36,7 @@ record SignsOfLife(
     /** How often a node had asked at some time. */
     record Count(long asked, long at) {}
 
-    SignsOfLife(Consensus consensus, Watches watches, AddressBook book, CallLinks calls, Host host) {
+    LivenessCheck(Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host) {
         this(consensus, watches, book, calls, host, new ConcurrentHashMap<>());
     }
 
@@ -75,7 +75,7 @@ record SignsOfLife(
 
     private Set<String> there(InetSocketAddress manager, Set<String> nodes) {
         byte[] question = new ByteWriter()
-                .constant(Calls.HEAR)
+                .constant(RpcMethod.HEAR)
                 .all(nodes, ByteWriter::text)
                 .toBytes();
         try {

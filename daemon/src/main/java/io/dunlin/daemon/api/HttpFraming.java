@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain HttpRequest HTTP}, as {@code curl --unix-socket} speaks it: {@code POST /v1/ASK} with the request's other fields as JSON, or {@code GET /v1/ASK?FIELD=TEXT} for
  * what changes nothing, and {@code GET /metrics}, as scrapers ask. The answer ends with the connection.
  */
-final class HttpSpeech implements Speech {
+final class HttpFraming implements Framing {
     private static final String VERSION = "/v1/";
 
     private static final String METRICS = "/metrics";
@@ -93,6 +93,6 @@ final class HttpSpeech implements Speech {
     public String line(Object value) throws JsonProcessingException {
         return format != null && value instanceof MetricsReply(String text)
                 ? text.stripTrailing()
-                : Speech.super.line(value);
+                : Framing.super.line(value);
     }
 }
