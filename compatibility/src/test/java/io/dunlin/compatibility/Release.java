@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A release, as it is kept in {@code released/COMMIT}. Nothing in such a folder ever changes ({@link ReleaseTest}).
+ * A release, as archived in {@code released/VERSION}. The files of a release never change ({@link ReleaseTest}).
  *
  * <pre>
  * jars/         the library's modules
@@ -25,7 +25,7 @@ public record Release(Path folder) {
         return entries(ALL).stream().map(Release::new).toList();
     }
 
-    /** The commit. */
+    /** Returns the version, such as 0.2.0. */
     public String name() {
         return folder.getFileName().toString();
     }
@@ -36,11 +36,6 @@ public record Release(Path folder) {
 
     public Path state() {
         return folder.resolve("state");
-    }
-
-    /** Not there in releases before swarms. */
-    public Path swarm() {
-        return state().resolve("swarm");
     }
 
     static List<Path> entries(Path directory) {

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,25 +20,33 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleaseTest {
     private static final String SUMS = "SHA256SUMS";
 
-    static List<Release> releases() {
-        return Release.all();
+    static Stream<Path> archives() {
+        return Stream.concat(
+                        Release.all().stream().map(Release::folder),
+                        StoredSwarm.all().stream().map(StoredSwarm::folder))
+                .distinct();
     }
 
     @Test
-    void keepsTheFirstRelease() {
-        assertThat(releases()).map(Release::name).contains("7b48be9");
+    void keepsEveryRelease() {
+        assertThat(Release.all()).map(Release::name).contains("0.1.0", "0.2.0");
+    }
+
+    @Test
+    void keepsASwarmOfEveryFormatVersion() {
+        assertThat(StoredSwarm.all()).map(StoredSwarm::toString).contains("swarm-1", "swarm-2", "swarm-4", "swarm-5");
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    void keepsEveryFileOfARelease(Release release) throws IOException, GeneralSecurityException {
+    @MethodSource("archives")
+    void archivedFilesAreUnchanged(Path folder) throws IOException, GeneralSecurityException {
         Map<String, String> listed = new TreeMap<>();
-        for (String line : Files.readAllLines(release.folder().resolve(SUMS))) {
+        for (String line : Files.readAllLines(folder.resolve(SUMS))) {
             String[] sumAndFile = line.split(" +", 2);
             listed.put(sumAndFile[1], sumAndFile[0]);
         }
-        assertThat(sums(release.folder()))
-                .as("Files of release %s never change. What is new goes to the typed.txt beside the releases", release)
+        assertThat(sums(folder))
+                .as("The files in %s must not change. Add new names to compatibility/typed.txt", folder)
                 .isEqualTo(listed);
     }
 

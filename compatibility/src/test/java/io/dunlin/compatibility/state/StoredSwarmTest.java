@@ -9,7 +9,7 @@ import io.dunlin.cli.Main;
 import io.dunlin.compatibility.ChildJvm;
 import io.dunlin.compatibility.ClassPath;
 import io.dunlin.compatibility.Loopback;
-import io.dunlin.compatibility.Release;
+import io.dunlin.compatibility.StoredSwarm;
 import io.dunlin.daemon.api.ControlClient;
 import io.dunlin.daemon.api.ControlPath;
 import java.io.IOException;
@@ -37,16 +37,14 @@ class StoredSwarmTest {
     @TempDir
     Path directory;
 
-    static List<Release> releases() {
-        return Release.all().stream()
-                .filter(release -> Files.exists(release.swarm()))
-                .toList();
+    static List<StoredSwarm> swarms() {
+        return StoredSwarm.all();
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    void goesOn(Release release) throws IOException, InterruptedException {
-        copy(release);
+    @MethodSource("swarms")
+    void goesOn(StoredSwarm stored) throws IOException, InterruptedException {
+        copy(stored);
         var found = new ArrayList<String>();
         try (var manager = start(MANAGER)) {
             manager.await("node host1 is ready");
@@ -57,11 +55,11 @@ class StoredSwarmTest {
             }
         }
         found.addAll(restored());
-        Path expected = release.folder().resolve("swarm.txt");
+        Path expected = stored.contents();
         if (!Files.exists(expected)) { // add-release has just kept it; its sum keeps anybody else from doing so
             Files.write(expected, found);
         }
-        assertThat(found).as("swarm of %s", release).isEqualTo(Files.readAllLines(expected));
+        assertThat(found).as("swarm of %s", stored).isEqualTo(Files.readAllLines(expected));
     }
 
     /** What a new host has that begins again with the backup. */
@@ -81,10 +79,10 @@ class StoredSwarmTest {
     }
 
     /** Their addresses are loopback ones of this run, as if the hosts had moved. */
-    private void copy(Release release) throws IOException {
-        try (var files = Files.walk(release.swarm())) {
+    private void copy(StoredSwarm stored) throws IOException {
+        try (var files = Files.walk(stored.files())) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = directory.resolve(release.swarm().relativize(file).toString());
+                Path copy = directory.resolve(stored.files().relativize(file).toString());
                 Files.createDirectories(copy.getParent());
                 Files.copy(file, copy);
                 if (file.endsWith("place.json")) {
