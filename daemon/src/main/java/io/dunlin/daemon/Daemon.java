@@ -8,6 +8,7 @@ import io.dunlin.daemon.docker.DockerDaemon;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.swarm.SwarmHost;
+import io.dunlin.daemon.swarm.SwarmRequests;
 import io.dunlin.node.OverlayNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ public final class Daemon implements SwarmHost.Node, AutoCloseable {
         this.mayReveal = mayReveal;
         this.steps = steps;
         this.swarm = new SwarmHost(name, directory, host, this, steps);
-        this.desk = new ControlDesk(control, swarm.requests());
+        this.desk = new ControlDesk(control, SwarmRequests.of(swarm));
     }
 
     public String name() {

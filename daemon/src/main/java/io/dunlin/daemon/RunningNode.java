@@ -8,6 +8,7 @@ import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.handlers.Requests;
 import io.dunlin.daemon.swarm.ClusterMode;
+import io.dunlin.daemon.swarm.SwarmRequests;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.upkeep.Upkeep;
@@ -130,6 +131,9 @@ public final class RunningNode implements AutoCloseable {
         node.health().include(() -> Troubles.asProblems(desk.troubles()));
         node.health().include(() -> Troubles.asProblems(care.troubles()));
         var requests = new ArrayList<>(Requests.of(node, reload, mayReveal));
+        care.swarm()
+                .ifPresent(swarm ->
+                        requests.addAll(SwarmRequests.of(node, reload.networks(), care.participation(), swarm)));
         requests.addAll(care.requests());
         at("", () -> {
             desk.serve(requests);

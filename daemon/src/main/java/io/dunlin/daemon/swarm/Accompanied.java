@@ -48,6 +48,11 @@ record Accompanied(ClusterMode belonging, Integration companion) implements Clus
         }
 
         @Override
+        public Optional<SwarmControl> swarm() {
+            return first.swarm();
+        }
+
+        @Override
         public Participation participation() {
             return first.participation();
         }

@@ -21,6 +21,6 @@ record BackupRequest(SwarmHost host) implements Request {
     @Override
     public Answer answer(JsonNode request) throws IOException {
         host.backup(Path.of(new RequestFields(request, "ask", "file").required("file")));
-        return Answer.of(host.reply(null));
+        return Answer.of(SwarmRequests.reply(host, null));
     }
 }

@@ -62,6 +62,11 @@ public interface ClusterMode {
         /** Requests that this node answers beside those of every node, or in place of them. */
         List<Request> requests();
 
+        /** Returns the node's swarm, or empty if the node is not in one. */
+        default Optional<SwarmControl> swarm() {
+            return Optional.empty();
+        }
+
         /** Says which networks the node takes part in as its endpoints come and go. */
         default Participation participation() {
             return Participation.AS_TOLD;

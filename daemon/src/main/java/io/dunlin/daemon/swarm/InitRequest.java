@@ -1,12 +1,11 @@
 package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.cluster.manager.Manager;
-import io.dunlin.cluster.state.Role;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.config.PoolRanges;
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.swarm.SwarmRole;
 import java.io.IOException;
 import java.util.List;
 
@@ -37,16 +36,15 @@ record InitRequest(SwarmHost host) implements Request {
                 "maskLength",
                 "forceNewCluster");
         if (fields.yesOrNo("forceNewCluster")) {
-            host.goOnAlone();
+            host.forceNewCluster();
         } else {
             Integer port = fields.whole("dataPathPort");
             List<String> pools = fields.texts("pools");
             IpamConfig ranges = pools.isEmpty() && fields.whole("maskLength") == null
                     ? IpamConfig.defaults()
                     : PoolRanges.of(pools.isEmpty() ? List.of("10.0.0.0/8") : pools, fields.whole("maskLength"));
-            host.init(SwarmPlace.choose(fields), ranges, port == null ? DATA_PATH_PORT : port);
+            host.init(SwarmRequests.place(fields), ranges, port == null ? DATA_PATH_PORT : port);
         }
-        Manager manager = host.requireMember().requireManager();
-        return Answer.of(host.reply(manager.token(Role.WORKER).text()));
+        return Answer.of(SwarmRequests.reply(host, host.credentials().joinToken(SwarmRole.WORKER)));
     }
 }

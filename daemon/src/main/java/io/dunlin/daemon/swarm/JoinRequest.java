@@ -1,7 +1,6 @@
 package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.config.TypedAddress;
@@ -28,8 +27,8 @@ record JoinRequest(SwarmHost host) implements Request {
         var fields = new RequestFields(
                 request, "ask", "token", "managers", "advertise", "listen", "dataPath", "dataPathPort");
         try {
-            Optional<JoinToken> token =
-                    Optional.ofNullable(fields.text("token")).map(JoinToken::parse);
+            Optional<String> token = Optional.ofNullable(fields.text("token"));
+            token.ifPresent(SwarmHost::checkToken);
             List<InetSocketAddress> managers = fields.texts("managers").stream()
                     .map(text -> TypedAddress.parse(text, SwarmPlace.PORT))
                     .map(at -> new InetSocketAddress(at.host(), at.port()))
@@ -38,9 +37,9 @@ record JoinRequest(SwarmHost host) implements Request {
                 throw new BadInput("\"managers\" is missing: the address of one, like 192.168.99.100:2377");
             }
             if (host.isMember()) {
-                host.findManagers(SwarmPlace.isGiven(fields) ? SwarmPlace.choose(fields) : null, managers);
+                host.findManagers(SwarmRequests.hasPlace(fields) ? SwarmRequests.place(fields) : null, managers);
             } else if (token.isPresent()) {
-                host.join(SwarmPlace.choose(fields), token.get(), managers);
+                host.join(SwarmRequests.place(fields), token.get(), managers);
             } else {
                 throw new BadInput("a token is missing: --token or --token-file"
                         + " (\"overlay-node swarm join-token worker\" prints it on a manager)");
@@ -48,6 +47,6 @@ record JoinRequest(SwarmHost host) implements Request {
         } catch (IllegalArgumentException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);
         }
-        return Answer.of(host.reply(null));
+        return Answer.of(SwarmRequests.reply(host, null));
     }
 }

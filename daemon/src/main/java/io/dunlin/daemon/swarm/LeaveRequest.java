@@ -21,7 +21,7 @@ record LeaveRequest(SwarmHost host) implements Request {
     @Override
     public Answer answer(JsonNode request) throws IOException {
         boolean isForced = new RequestFields(request, "ask", "force").yesOrNo("force");
-        SwarmReply before = host.reply(null);
+        SwarmReply before = SwarmRequests.reply(host, null);
         host.leave(isForced);
         return Answer.of(before);
     }

@@ -1,16 +1,14 @@
 package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.cluster.manager.Membership;
 import io.dunlin.daemon.api.NetworksReply;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.handlers.KeptReplies;
-import io.dunlin.swarm.Swarm;
 import java.io.IOException;
 
 /** All networks of the swarm on a manager, and on a worker those that it takes part in. */
-record NetworksRequest(Membership membership, Swarm swarm, KeptReplies replies) implements Request {
+record NetworksRequest(SwarmControl control, KeptReplies replies) implements Request {
     @Override
     public String name() {
         return "networks";
@@ -29,10 +27,10 @@ record NetworksRequest(Membership membership, Swarm swarm, KeptReplies replies) 
     @Override
     public Answer answer(JsonNode request) throws IOException {
         String name = new RequestFields(request, "ask", "network").text("network");
-        if (membership.manager().isEmpty()) {
+        if (!control.isManager()) {
             return Answer.of(replies.networks(name));
         }
-        return Answer.of(new NetworksReply(swarm.networks().stream()
+        return Answer.of(new NetworksReply(control.swarm().networks().stream()
                 .filter(each -> name == null
                         || each.name().equalsIgnoreCase(name)
                         || each.id().equals(name))

@@ -16,6 +16,6 @@ record OutsideRequest(String name, boolean isQuestion, SwarmHost host) implement
 
     @Override
     public Answer answer(JsonNode request) {
-        return Answer.of(host.reply(null)); // refused, unless the host has just come into one
+        return Answer.of(SwarmRequests.reply(host, null)); // refused, unless the host has just come into one
     }
 }

@@ -1,9 +1,9 @@
 package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.cluster.state.Role;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
+import io.dunlin.swarm.SwarmRole;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -22,8 +22,7 @@ record RestoreRequest(SwarmHost host) implements Request {
     @Override
     public Answer answer(JsonNode request) throws IOException {
         var fields = new RequestFields(request, "ask", "file", "advertise", "listen", "dataPath", "dataPathPort");
-        host.restore(SwarmPlace.choose(fields), Path.of(fields.required("file")));
-        return Answer.of(host.reply(
-                host.requireMember().requireManager().token(Role.WORKER).text()));
+        host.restore(SwarmRequests.place(fields), Path.of(fields.required("file")));
+        return Answer.of(SwarmRequests.reply(host, host.credentials().joinToken(SwarmRole.WORKER)));
     }
 }

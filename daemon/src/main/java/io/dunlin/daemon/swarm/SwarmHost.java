@@ -7,14 +7,14 @@ import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
 import io.dunlin.cluster.manager.Memberships;
 import io.dunlin.cluster.rpc.Refused;
-import io.dunlin.daemon.api.Request;
-import io.dunlin.daemon.api.SwarmReply;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.swarm.assembly.Credentials;
+import io.dunlin.swarm.assembly.MemberStatus;
 import io.dunlin.swarm.manage.BackupFile;
 import io.dunlin.swarm.manage.Ingress;
 import io.dunlin.swarm.overlay.SwarmGossip;
@@ -82,27 +82,6 @@ public final class SwarmHost implements AutoCloseable {
         return Optional.ofNullable(swarm).map(now -> SwarmPlan.of(name, now));
     }
 
-    /** Requests that the host answers inside and outside of swarms. */
-    public List<Request> requests() {
-        return List.of(
-                new InitRequest(this),
-                new JoinRequest(this),
-                new LeaveRequest(this),
-                new SwarmRequest(this),
-                new TokenRequest(this),
-                new SwarmAnswers(new TrustRequest(this)),
-                new BackupRequest(this),
-                new RestoreRequest(this),
-                new OutsideRequest("nodes", this),
-                new OutsideRequest("tasks", true, this),
-                new OutsideRequest("task-output", false, this),
-                new OutsideRequest("secrets", true, this),
-                new OutsideRequest("create-secret", false, this),
-                new OutsideRequest("remove-secret", false, this),
-                new OutsideRequest("update-node", this),
-                new OutsideRequest("remove-node", this));
-    }
-
     private Membership.Setup setup(SwarmPlace place) {
         HostPort listen = place.listenNow();
         return new Membership.Setup(
@@ -151,7 +130,7 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /** Begins a swarm, which gets the networks that the host's node has. */
-    synchronized void init(SwarmPlace place, IpamConfig pools, int dataPathPort) throws IOException {
+    public synchronized void init(SwarmPlace place, IpamConfig pools, int dataPathPort) throws IOException {
         requireNone();
         Membership membership = Memberships.found(setup(place), place.advertiseNow(), pools, dataPathPort);
         enter(membership, place);
@@ -160,7 +139,7 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /** Begins again with a swarm that a file has. */
-    synchronized void restore(SwarmPlace place, Path file) throws IOException {
+    public synchronized void restore(SwarmPlace place, Path file) throws IOException {
         requireNone();
         Backup backup;
         try {
@@ -173,7 +152,7 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /** Keeps the swarm in a new file that is its owner's alone. */
-    void backup(Path file) throws IOException {
+    public void backup(Path file) throws IOException {
         Backup backup = requireMember().requireManager().backup();
         try {
             BackupFile.write(backup, file);
@@ -184,13 +163,13 @@ public final class SwarmHost implements AutoCloseable {
         }
     }
 
-    synchronized void join(SwarmPlace place, JoinToken token, List<InetSocketAddress> managers) throws IOException {
+    public synchronized void join(SwarmPlace place, String token, List<InetSocketAddress> managers) throws IOException {
         requireNone();
-        enter(Memberships.join(setup(place), place.advertiseNow(), token, managers), place);
+        enter(Memberships.join(setup(place), place.advertiseNow(), JoinToken.parse(token), managers), place);
         node.restart("it is in a swarm now");
     }
 
-    boolean isMember() {
+    public boolean isMember() {
         return swarm != null;
     }
 
@@ -199,7 +178,8 @@ public final class SwarmHost implements AutoCloseable {
      *
      * @param place the host's own new addresses; null keeps them
      */
-    synchronized void findManagers(@Nullable SwarmPlace place, List<InetSocketAddress> managers) throws IOException {
+    public synchronized void findManagers(@Nullable SwarmPlace place, List<InetSocketAddress> managers)
+            throws IOException {
         SwarmNode now = requireNode();
         List<InetSocketAddress> before = now.membership().managers();
         try {
@@ -239,7 +219,7 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /** Goes on alone as the manager of its swarm, as the others are lost for good. */
-    synchronized void goOnAlone() throws IOException {
+    public synchronized void forceNewCluster() throws IOException {
         SwarmNode now = requireNode();
         now.membership().requireManagerLog();
         now.gossip().close();
@@ -249,7 +229,7 @@ public final class SwarmHost implements AutoCloseable {
         node.restart("it goes on with the swarm alone");
     }
 
-    synchronized void leave(boolean isForced) throws IOException {
+    public synchronized void leave(boolean isForced) throws IOException {
         SwarmNode now = requireNode();
         now.membership().leave(isForced);
         now.tasks().end();
@@ -272,24 +252,33 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /** @throws BadInput if the host is in no swarm */
-    Membership requireMember() {
+    private Membership requireMember() {
         return requireNode().membership();
     }
 
-    /** @param token to join with, where it was asked for */
-    SwarmReply reply(@Nullable String token) {
+    /** Returns the host's standing in its swarm. */
+    public MemberStatus status() {
         Membership member = requireMember();
         Assignments news = member.news().orElseThrow();
-        return new SwarmReply(
+        return new MemberStatus(
                 news.view().swarm(),
                 member.node(),
                 news.view().name(),
-                news.view().seat() > 0 ? "manager" : "worker",
+                news.view().seat() > 0,
                 member.managers().stream()
-                        .map(at -> new HostPort(at.getHostString(), at.getPort()).toString())
+                        .map(at -> new HostPort(at.getHostString(), at.getPort()))
                         .toList(),
-                member.trouble(),
-                token);
+                member.trouble());
+    }
+
+    /** Returns the swarm's join tokens and certificate authority. */
+    public Credentials credentials() {
+        return new Credentials(requireMember());
+    }
+
+    /** Throws {@link IllegalArgumentException} if the text is not a join token. */
+    public static void checkToken(String token) {
+        var _ = JoinToken.parse(token);
     }
 
     /** Ends the tasks that this host runs for its swarm. Its node has to be there for that. */

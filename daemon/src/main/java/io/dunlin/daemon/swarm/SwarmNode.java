@@ -3,14 +3,9 @@ package io.dunlin.daemon.swarm;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
 import io.dunlin.cluster.state.NetworkEntry;
-import io.dunlin.daemon.api.PortsHere;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.NetworkReconciler;
-import io.dunlin.daemon.handlers.AttachEndpointRequest;
-import io.dunlin.daemon.handlers.DetachEndpointRequest;
-import io.dunlin.daemon.handlers.ForwardRequest;
-import io.dunlin.daemon.handlers.KeptReplies;
 import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
@@ -94,35 +89,20 @@ record SwarmNode(Membership membership, Host host, SwarmPlace place, SwarmGossip
                 lines);
         node.health().include(new SwarmProblems(membership, host, node));
         var trouble = new SwarmTrouble(membership, host, lines);
-        var replies = new KeptReplies(networks);
+
         var participation = new WhileUsed(services);
         var swarm = new ManagedSwarm(membership, host, node);
         var tasked = tasks.attend(node, networks, participation, plan.docker().map(ContainerTasks::new), lines);
         return new Care() {
             @Override
             public List<Request> requests() {
-                return Stream.of(
-                                new NetworksRequest(membership, swarm, replies),
-                                new CreateNetworkRequest(swarm),
-                                new RemoveNetworkRequest(swarm),
-                                new AttachEndpointRequest(replies, participation),
-                                new DetachEndpointRequest(replies, participation),
-                                new ForwardRequest(replies, participation),
-                                new ServicesRequest(ServicesRequest.ALL, swarm, new PortsHere(node)),
-                                new ServicesRequest(ServicesRequest.ONE, swarm, new PortsHere(node)),
-                                new CreateServiceRequest(swarm),
-                                new UpdateServiceRequest(swarm),
-                                new RemoveServiceRequest(swarm),
-                                new TasksRequest(swarm),
-                                new OutputRequest(swarm),
-                                new SecretsRequest(swarm),
-                                new CreateSecretRequest(swarm),
-                                new RemoveSecretRequest(swarm),
-                                new NodesRequest(swarm, node.health()),
-                                new UpdateNodeRequest(swarm),
-                                new RemoveNodeRequest(swarm))
-                        .<Request>map(SwarmAnswers::new)
-                        .toList();
+                return List.of();
+            }
+
+            @Override
+            public Optional<SwarmControl> swarm() {
+                return Optional.of(
+                        new SwarmControl(swarm, () -> membership.manager().isPresent()));
             }
 
             @Override

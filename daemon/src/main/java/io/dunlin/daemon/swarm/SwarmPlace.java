@@ -3,7 +3,6 @@ package io.dunlin.daemon.swarm;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.cluster.raft.DiskFiles;
-import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.config.InterfaceAddress;
 import io.dunlin.daemon.config.TypedAddress;
 import io.dunlin.daemon.errors.BadInput;
@@ -17,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param dataPath the node's own address on the underlay, or an interface; null: the one to advertise
  * @param dataPathPort 0: the swarm's
  */
-record SwarmPlace(
+public record SwarmPlace(
         int version,
         String advertise,
         @Nullable String device,
@@ -38,7 +36,7 @@ record SwarmPlace(
         @Nullable String dataPath,
         int dataPathPort) {
     static final String FILE = "place.json";
-    static final int PORT = 2377;
+    public static final int PORT = 2377;
 
     private static final int VERSION = 1;
     private static final int MOST_PORT = 65_535;
@@ -49,11 +47,8 @@ record SwarmPlace(
      *
      * @throws BadInput if it cannot be, and what can
      */
-    static SwarmPlace choose(RequestFields fields) {
-        String advertise = fields.text("advertise");
-        String listen = fields.text("listen");
-        String dataPath = fields.text("dataPath");
-        Integer port = fields.whole("dataPathPort");
+    public static SwarmPlace choose(
+            @Nullable String advertise, @Nullable String listen, @Nullable String dataPath, @Nullable Integer port) {
         HostPort listening = listen == null ? new HostPort("0.0.0.0", PORT) : parse("--listen-addr", listen);
         String address = advertise == null ? only(listening.host()) : address(advertise);
         String device = deviceOf(address).orElse(null);
@@ -66,12 +61,6 @@ record SwarmPlace(
             var _ = address(dataPath);
         }
         return new SwarmPlace(VERSION, address, device, listening.toString(), dataPath, port == null ? 0 : port);
-    }
-
-    /** Whether a request has any of the addresses that {@link #choose} reads. */
-    static boolean isGiven(RequestFields fields) {
-        return Stream.of("advertise", "listen", "dataPath").anyMatch(field -> fields.text(field) != null)
-                || fields.whole("dataPathPort") != null;
     }
 
     private static HostPort parse(String option, String text) {

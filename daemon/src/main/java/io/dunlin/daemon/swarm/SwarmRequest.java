@@ -24,6 +24,6 @@ record SwarmRequest(SwarmHost host) implements Request {
     @Override
     public Answer answer(JsonNode request) {
         var _ = new RequestFields(request, "ask");
-        return Answer.of(host.reply(null));
+        return Answer.of(SwarmRequests.reply(host, null));
     }
 }

@@ -1,12 +1,11 @@
 package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.cluster.identity.JoinToken;
-import io.dunlin.cluster.manager.Manager;
-import io.dunlin.cluster.state.Role;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.SwarmRole;
+import io.dunlin.swarm.assembly.Credentials;
 import java.io.IOException;
 
 /** What nodes join the swarm with; those of before may be made worthless first. */
@@ -24,13 +23,13 @@ record TokenRequest(SwarmHost host) implements Request {
     @Override
     public Answer answer(JsonNode request) throws IOException {
         var fields = new RequestFields(request, "ask", "role", "rotate");
-        Role role = switch (fields.required("role")) {
-            case "worker" -> Role.WORKER;
-            case "manager" -> Role.MANAGER;
+        SwarmRole role = switch (fields.required("role")) {
+            case "worker" -> SwarmRole.WORKER;
+            case "manager" -> SwarmRole.MANAGER;
             case String other -> throw new BadInput("\"role\" " + other + ": allowed are worker and manager");
         };
-        Manager manager = host.requireMember().requireManager();
-        JoinToken token = fields.yesOrNo("rotate") ? manager.turnToken(role) : manager.token(role);
-        return Answer.of(host.reply(token.text()));
+        Credentials credentials = host.credentials();
+        return Answer.of(SwarmRequests.reply(
+                host, fields.yesOrNo("rotate") ? credentials.rotateJoinToken(role) : credentials.joinToken(role)));
     }
 }

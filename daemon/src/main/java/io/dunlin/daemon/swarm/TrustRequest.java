@@ -1,11 +1,10 @@
 package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.cluster.manager.Manager;
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.api.TrustReply;
+import io.dunlin.swarm.assembly.Credentials;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -24,17 +23,17 @@ record TrustRequest(SwarmHost host) implements Request {
     @Override
     public Answer answer(JsonNode request) throws IOException {
         var fields = new RequestFields(request, "ask", "rotate", "certificateSeconds");
-        Manager manager = host.requireMember().requireManager();
+        Credentials credentials = host.credentials();
         Integer seconds = fields.whole("certificateSeconds");
         if (seconds != null) {
-            manager.certificateLife(Duration.ofSeconds(seconds));
+            credentials.certificateLifetime(Duration.ofSeconds(seconds));
         }
         if (fields.yesOrNo("rotate")) {
-            manager.replaceRoot();
+            credentials.rotateRoot();
         }
         return Answer.of(new TrustReply(
-                manager.read(ClusterState::roots),
-                manager.uncertified(),
-                manager.read(ClusterState::certificateLife).toSeconds()));
+                credentials.rootCertificates(),
+                credentials.uncertified(),
+                credentials.certificateLifetime().toSeconds()));
     }
 }

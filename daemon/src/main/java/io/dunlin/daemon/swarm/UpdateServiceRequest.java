@@ -9,8 +9,6 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.manage.TaskRules;
-import io.dunlin.swarm.overlay.TaskSettings;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -68,7 +66,7 @@ record UpdateServiceRequest(Swarm swarm) implements Request {
                 .orElseThrow(() -> new BadInput("service " + service.spec().name()
                         + " has no tasks of the swarm: its backends were attached one by one"));
         TaskChange.Tasks after = change.get().change(new TaskChange.Tasks(before, service.replicas()));
-        TaskRules.check(TaskSettings.of(before, service.replicas()), TaskSettings.of(after.spec(), after.replicas()));
+        SwarmControl.checkUpdate(before, service.replicas(), after.spec(), after.replicas());
         return Optional.of(after);
     }
 }

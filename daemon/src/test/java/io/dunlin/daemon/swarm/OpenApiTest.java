@@ -60,7 +60,7 @@ class OpenApiTest extends NodeUnderControl {
                 },
                 _ -> {});
         NodeUnderControl.requests(node, true).forEach(each -> requests.put(each.name(), each));
-        host.requests().forEach(each -> requests.put(each.name(), each));
+        SwarmRequests.of(host).forEach(each -> requests.put(each.name(), each));
     }
 
     private Request request(String ask) {

@@ -1,0 +1,34 @@
+package io.dunlin.daemon.swarm;
+
+import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.Swarm;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.manage.TaskRules;
+import io.dunlin.swarm.overlay.TaskSettings;
+import java.util.function.BooleanSupplier;
+
+/** What the control API may ask of a running swarm node. Valid until the overlay node stops. Thread-safe. */
+public final class SwarmControl {
+    private final Swarm swarm;
+    private final BooleanSupplier isManager;
+
+    public SwarmControl(Swarm swarm, BooleanSupplier isManager) {
+        this.swarm = swarm;
+        this.isManager = isManager;
+    }
+
+    /** Returns the swarm's networks, services, tasks, secrets and nodes. */
+    public Swarm swarm() {
+        return swarm;
+    }
+
+    /** Returns whether this node is currently a manager. */
+    public boolean isManager() {
+        return isManager.getAsBoolean();
+    }
+
+    /** Throws what {@link Swarm#updateTasks} would throw for an invalid update, without changing anything. */
+    public static void checkUpdate(TaskSpec oldSpec, Replicas oldReplicas, TaskSpec newSpec, Replicas newReplicas) {
+        TaskRules.check(TaskSettings.of(oldSpec, oldReplicas), TaskSettings.of(newSpec, newReplicas));
+    }
+}
