@@ -3,33 +3,33 @@ package io.dunlin.node;
 import java.util.Map;
 
 /**
- * What a node knows through gossip. A snapshot.
+ * A snapshot of what a node has learned through gossip.
  *
- * @param members of the cluster that are there, this node among them; they need not be nodes
- * @param nodes other nodes whose VTEP is known
- * @param endpoints of theirs, in networks that this node takes part in
- * @param conflicts times that an address was claimed that another node, or this one, had
- * @param refused what nodes told and was not taken, by reason; reasons that did not occur are absent
+ * @param members the number of live gossip members, including this node; a member need not be an overlay node
+ * @param nodes the number of other nodes whose VTEP is known
+ * @param endpoints the number of endpoints of those nodes in networks that this node is attached to
+ * @param conflicts how many times an address was claimed while this node or another node was using it
+ * @param refused the number of rejected announcements by reason; reasons that did not occur are absent
  */
 public record ClusterStats(int members, int nodes, int endpoints, long conflicts, Map<Refusal, Long> refused) {
-    /** Why what another node told was not taken. */
+    /** The reason why an announcement of another node was rejected. */
     public enum Refusal {
-        /** Bytes that are no record. */
+        /** The record could not be decoded. */
         MALFORMED,
-        /** A row under a key that it does not belong to. */
+        /** The row's key does not match its record. */
         KEY,
-        /** A VTEP of another IP version, our own, or none that a host can have. */
+        /** The VTEP address has the wrong IP version, is this node's own, or is not a valid host address. */
         VTEP,
-        /** Its data path is on another port than ours. */
+        /** The other node uses a different data-path port. */
         PORT,
-        /** An address that no endpoint, or no service, of the network can have. */
+        /** The address is not valid for an endpoint or service of the network. */
         ADDRESS
     }
 
     /**
-     * A snapshot.
+     * Creates a snapshot.
      *
-     * @param refused is copied
+     * @param refused the counts of rejected announcements, which are copied
      */
     public ClusterStats {
         refused = Map.copyOf(refused);

@@ -3,27 +3,30 @@ package io.dunlin.node;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Ends what a node has started, in the order of {@link Part}, whatever the order it was started in, and however much of it there is. */
+/**
+ * Stops the components of a node in the order of {@link Part}, regardless of the order in which they were started.
+ * Components that were never started are skipped.
+ */
 final class Endings {
-    /** What a node starts, first what ends first. */
+    /** The components of a node, in shutdown order. */
     enum Part {
-        /** They ask gossip and the workers. */
+        /** The path prober, which uses gossip and the workers. */
         PROBES,
-        /** It tells gossip and the workers what keys to use. */
+        /** Key rotation, which installs keys in gossip and the workers. */
         KEY_TURNS,
-        /** What it grants and asks for goes by gossip. */
+        /** Address allocation, whose requests and responses travel over gossip. */
         ADDRESSES,
-        /** What it finds is told by gossip. */
+        /** Health checks, whose results are announced through gossip. */
         HEALTH,
         GOSSIP,
-        /** It checks what gossip delivers. */
+        /** The filter that validates the rows delivered by gossip. */
         ALLOCATION_CHECK,
-        /** They are of use to workloads and their clients alone. */
+        /** The host sockets, which only workloads and their clients use. */
         HOST_SOCKETS,
-        /** Before the workers, whose tasks take the answers of upstream servers. */
+        /** DNS, which stops before the workers because they process the responses of upstream servers. */
         NAMES,
         WORKERS,
-        /** When no worker uses them any more. */
+        /** The key material, which is wiped once no worker uses it. */
         KEYS
     }
 
@@ -33,7 +36,7 @@ final class Endings {
         started.put(part, end);
     }
 
-    /** Ends everything once. */
+    /** Stops each started component exactly once. */
     void run() {
         for (Part part : Part.values()) {
             Runnable end = started.remove(part);

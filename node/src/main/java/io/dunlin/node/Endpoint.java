@@ -18,7 +18,10 @@ import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** An endpoint on this node. {@link #close} detaches it: its device and its routes vanish. Any thread. */
+/**
+ * An endpoint on this node: the attachment of one workload to a network. {@link #close} detaches it and removes its
+ * device and routes. Thread-safe.
+ */
 public final class Endpoint implements AutoCloseable {
     private final OverlayNetwork network;
     private final EndpointSpec spec;
@@ -27,13 +30,16 @@ public final class Endpoint implements AutoCloseable {
     private final EndpointHealth health;
     private final Optional<KeptRoutes> routes;
 
-    /** What is told of it. Under the node's lock. */
+    /** The record that is announced for this endpoint. Guarded by the node's lock. */
     private EndpointRecord record;
 
-    /** Started on first use, or at once for {@link EndpointSpec#sockets}. It is closed with the device. Guarded by this. */
+    /**
+     * The user-space socket stack, started on first use or, for {@link EndpointSpec#sockets}, immediately. It is closed
+     * with the device. Guarded by this.
+     */
     private @Nullable SocketHost sockets;
 
-    /** Whether the program has asked for the sockets. Guarded by this. */
+    /** Whether the application has requested the socket stack. Guarded by this. */
     private boolean areSocketsInUse;
 
     Endpoint(
@@ -63,9 +69,11 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * The name that its interface has in the workload's namespace now. Who moved a {@linkplain EndpointOptions#looseDevice loose device} chose it.
+     * Returns the current name of the interface in the workload's namespace. For a
+     * {@linkplain EndpointOptions#looseDevice loose device}, this is the name chosen by the program that moved the
+     * device.
      *
-     * @throws IOException if the interface is gone
+     * @throws IOException if the interface does not exist
      */
     public String interfaceName() throws IOException {
         return network.node().platform().interfaceName(device);
@@ -76,7 +84,8 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * The packets of an endpoint that was attached {@link EndpointSpec#inMemory in memory}.
+     * Returns the device through which the application reads and writes the packets of an
+     * {@linkplain EndpointSpec#inMemory in-memory} endpoint.
      *
      * @throws IllegalStateException if the endpoint has a TUN device
      */
@@ -95,12 +104,13 @@ public final class Endpoint implements AutoCloseable {
             return memory;
         }
         throw new IllegalStateException("endpoint \"" + spec.name() + "\" has the device " + device.name()
-                + ": only an endpoint that is inMemory() is read and written by the program");
+                + ": only an inMemory() or sockets() endpoint can be read and written by the program");
     }
 
     /**
-     * Makes sockets that dial from this endpoint, which was attached with {@link EndpointSpec#sockets}. They know the names of its network. From here on the sockets have the
-     * endpoint's {@link #packets}.
+     * Returns a factory for TCP sockets that connect from this endpoint, which must have been attached with
+     * {@link EndpointSpec#sockets}. The sockets resolve the network's DNS names. After this call, the socket stack owns
+     * the endpoint's {@link #packets}.
      *
      * @throws IllegalStateException if the endpoint has a TUN device
      */
@@ -109,7 +119,7 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Makes sockets that listen at this endpoint.
+     * Returns a factory for TCP server sockets that listen on this endpoint.
      *
      * @throws IllegalStateException if the endpoint has a TUN device
      */
@@ -118,10 +128,10 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Opens a UDP port at this endpoint.
+     * Opens a UDP socket on this endpoint.
      *
-     * @param port 0: any that is free
-     * @throws BindException it is open already
+     * @param port the local port, or 0 for an ephemeral port
+     * @throws BindException if the port is already bound
      * @throws IllegalStateException if the endpoint has a TUN device
      */
     public OverlayDatagramSocket datagramSocket(int port) throws BindException {
@@ -129,7 +139,8 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * What its sockets stand on: for other faces than Java's.
+     * Returns the user-space TCP/UDP stack behind this endpoint's sockets, for adapters to socket APIs other than
+     * {@code java.net}.
      *
      * @throws IllegalStateException if the endpoint has a TUN device
      */
@@ -146,8 +157,9 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Has this endpoint speak for clients from outside the overlay: it may send from their addresses, and what this node gets for them in the network comes to it. A later endpoint of the
-     * network takes its place.
+     * Makes this endpoint the network's ingress endpoint on this node. It may then send packets with the source
+     * addresses of clients outside the overlay, and receives the packets that this node gets for those clients. A later
+     * call on another endpoint of the network replaces it.
      */
     public void speakForClients() {
         NodeContext node = network.node();
@@ -161,15 +173,17 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Why the network's owner does not grant it the addresses that it got from the pools: another part of the cluster granted them too, before the two met. It is
-     * reached by few, and has to be attached anew, as {@link NetworkUpkeep} does by itself. Empty: they are its own.
+     * Returns the reason why the network's owner rejects the addresses that were allocated to this endpoint, or empty
+     * if the allocation is valid. A rejection means that both sides of a network partition allocated the same address.
+     * Few peers can then reach the endpoint, and it must be attached again, which {@link NetworkUpkeep} does
+     * automatically.
      */
     public Optional<String> refusal() {
         String holder = options.reservation().orElse(spec.name());
         return network.node().addresses().refusal(network.spec().name(), holder);
     }
 
-    /** What its workload has sent and received. */
+    /** Returns the traffic that the endpoint's workload has sent and received. */
     public Traffic traffic() {
         Traffic sum = Traffic.NONE;
         for (int i = 0; i < device.queues(); i++) {
@@ -178,17 +192,17 @@ public final class Endpoint implements AutoCloseable {
         return sum;
     }
 
-    /** What is told of it. Under the node's lock. */
+    /** Returns the record that is announced for this endpoint. The caller must hold the node's lock. */
     EndpointRecord record() {
         return record;
     }
 
-    /** Something else is told of it. Under the node's lock. */
+    /** Replaces the announced record. The caller must hold the node's lock. */
     void become(EndpointRecord changed) {
         record = changed;
     }
 
-    /** Under the node's lock. */
+    /** Returns the health state. The caller must hold the node's lock. */
     EndpointHealth health() {
         return health;
     }
@@ -197,7 +211,10 @@ public final class Endpoint implements AutoCloseable {
         return device;
     }
 
-    /** Detaches it, and keeps its addresses for the next of its name: {@link OverlayNetwork#reserve}. */
+    /**
+     * Detaches the endpoint but reserves its addresses for the next endpoint with the same name, as
+     * {@link OverlayNetwork#reserve} does.
+     */
     public void suspend() throws IOException {
         try {
             close();
@@ -207,8 +224,9 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Detaches it. Idempotent. If it has sockets, this first waits up to the {@linkplain NodeOptions#drainTimeout drain timeout} until the data of closed connections has arrived,
-     * and then resets the remaining connections.
+     * Detaches the endpoint. If it has sockets, this method first waits up to the {@linkplain NodeOptions#drainTimeout
+     * drain timeout} for the data of closed connections to be delivered, and then resets the remaining connections.
+     * Idempotent.
      */
     @Override
     public void close() throws IOException {

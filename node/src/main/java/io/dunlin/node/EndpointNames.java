@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** What names stand for that a program dials: services and endpoints of the network, and after them what the host itself knows. */
+/**
+ * Resolves host names for the sockets of an endpoint: first the network's services, then its endpoints, then through
+ * the host's resolver.
+ */
 record EndpointNames(OverlayNetwork network) implements Names {
     @Override
     public List<IpAddress> find(String host) {
@@ -37,7 +40,7 @@ record EndpointNames(OverlayNetwork network) implements Names {
                 .findFirst();
     }
 
-    /** Its virtual IPs; of a service without those the healthy backends. */
+    /** Returns the service's virtual IPs or, if it has none, the addresses of its healthy backends. */
     private static List<IpAddress> addresses(ServiceStatus service) {
         return !service.spec().vips().isEmpty()
                 ? service.spec().vips()

@@ -5,7 +5,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What an endpoint can have beside its {@link EndpointSpec}. Immutable; each method returns a changed copy. No record, so that it can grow. */
+/**
+ * Settings of an endpoint in addition to its {@link EndpointSpec}. Immutable; each setter returns a modified copy. This
+ * class is not a record, so that options can be added compatibly.
+ */
 public final class EndpointOptions {
     public static final EndpointOptions DEFAULT = new EndpointOptions(Gateway.NONE, null, null, false);
 
@@ -29,58 +32,70 @@ public final class EndpointOptions {
     }
 
     /**
-     * Leads the workload's packets for addresses beyond its networks to the node, which goes on with them through the host's own sockets: TCP, UDP and ping. Its namespace gets default
-     * routes for that, which go before others that it has. {@link NodeOptions#gateway} says which addresses it reaches.
+     * Gives the workload egress through the node. The node proxies TCP, UDP and ping to addresses outside the
+     * workload's networks through the host's sockets. The workload's namespace gets default routes that take precedence
+     * over existing ones. {@link NodeOptions#gateway} restricts the reachable addresses.
      */
     public EndpointOptions gateway() {
         return new EndpointOptions(Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere);
     }
 
-    /** The same for a workload without a default route. One that has some goes on using it. */
+    /** Like {@link #gateway}, but a workload that already has a default route keeps using that route. */
     public EndpointOptions gatewayUnlessRouted() {
         return new EndpointOptions(Gateway.UNLESS_ROUTED, looseDevice, reservation, isAnsweredAnywhere);
     }
 
     /**
-     * Leaves the endpoint's device in the node's own namespace, under this name, down and without addresses and routes. A container engine then moves it to the place that the
-     * endpoint's specification names, gives it the name that it has there, and configures it.
+     * Leaves the endpoint's device unconfigured in the node's own namespace: down, and without addresses or routes. A
+     * container engine then moves the device to the namespace named in the endpoint's specification, renames it and
+     * configures it.
      *
-     * @param name 1 to 15 characters
+     * @param name the initial name of the device, 1 to 15 characters
      */
     public EndpointOptions looseDevice(String name) {
         return new EndpointOptions(gateway, Objects.requireNonNull(name), reservation, isAnsweredAnywhere);
     }
 
-    /** Attaches the endpoint with addresses that {@link OverlayNetwork#reserveAddresses} reserved under this name. They stay reserved when the endpoint is closed. */
+    /**
+     * Attaches the endpoint with the addresses that {@link OverlayNetwork#reserveAddresses} reserved under the given
+     * name. They remain reserved after the endpoint is closed.
+     */
     public EndpointOptions reservation(String name) {
         LegalName.check("reservation", name);
         return new EndpointOptions(gateway, looseDevice, name, isAnsweredAnywhere);
     }
 
     /**
-     * Answers the workload's questions for names whichever server it asks, as if it had asked at the gateway address. For workloads behind the resolver of a container engine, which asks
-     * the servers of its host. They leave by the endpoint's interface, which gets a default route for that where the workload has none.
+     * Intercepts the workload's DNS queries to any server, and answers them as if they had been sent to the gateway
+     * address. This is meant for workloads behind the resolver of a container engine, which forwards queries to the
+     * host's servers. The queries must leave through the endpoint's interface, so it gets a default route if the
+     * workload has none.
      */
     public EndpointOptions answeredAnywhere() {
         return new EndpointOptions(gateway, looseDevice, reservation, true);
     }
 
-    /** Whether the workload may use the gateway. */
+    /** Returns whether the workload may use the gateway. */
     public boolean hasGateway() {
         return gateway != Gateway.NONE;
     }
 
-    /** Whether another default route of the workload stays the one that it uses. */
+    /** Returns whether an existing default route of the workload takes precedence over the gateway. */
     public boolean yieldsToRoutes() {
         return gateway == Gateway.UNLESS_ROUTED;
     }
 
-    /** The name of the device that somebody else moves and configures; empty: the node does. */
+    /**
+     * Returns the name of the device that another program moves and configures, or empty if the node configures the
+     * device.
+     */
     public Optional<String> looseDevice() {
         return Optional.ofNullable(looseDevice);
     }
 
-    /** What the endpoint's addresses are reserved under; empty: its own name. */
+    /**
+     * Returns the name under which the endpoint's addresses are reserved, or empty if that is the endpoint's own name.
+     */
     public Optional<String> reservation() {
         return Optional.ofNullable(reservation);
     }

@@ -3,7 +3,10 @@ package io.dunlin.node;
 import io.dunlin.tcp.sockets.Routes;
 import io.dunlin.vxlan.wire.IpAddress;
 
-/** What the sockets of an endpoint can reach: the subnets of its network, and everything else if it has a gateway. */
+/**
+ * The destinations that the sockets of an endpoint can reach: the subnets of its network and, if it has a gateway, all
+ * other addresses.
+ */
 record EndpointRoutes(OverlayNetwork network, EndpointOptions options) implements Routes {
     @Override
     public boolean hasRoute(IpAddress address) {

@@ -10,15 +10,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An endpoint on this node as it is asked for: one attachment of a workload to a network. Immutable; each method returns a changed copy.
+ * The specification of an endpoint on this node: one attachment of a workload to a network. Immutable; each setter
+ * returns a modified copy.
  *
- * @param name the endpoint's name, unique in its network
- * @param addresses its addresses, out of the network's subnets, at most one of each IP version. None: one of each subnet, from its owner
+ * @param name the endpoint's name, unique within its network
+ * @param addresses the addresses from the network's subnets, at most one per IP version. If empty, the network's owner
+ *     allocates one from each subnet
  * @param device the name of the interface in the workload's namespace, 1 to 15 characters
- * @param place where its packets come from and go to
- * @param routes further destinations reached through the interface; the network's own subnets always are
- * @param service the name of the service that it stands behind, whether that is there already or not; null: none
- * @param weight its share of the service's new flows next to the other backends', 1 to {@value Backend#MAX_WEIGHT}
+ * @param place the location of the endpoint's device
+ * @param routes additional destinations to route through the interface; the network's own subnets are always routed
+ * @param service the name of the service that the endpoint is a backend of, or null for none. The service need not
+ *     exist yet
+ * @param weight the endpoint's share of new flows relative to the service's other backends, 1 to
+ *     {@value Backend#MAX_WEIGHT}
  */
 public record EndpointSpec(
         String name,
@@ -28,24 +32,27 @@ public record EndpointSpec(
         List<Cidr> routes,
         @Nullable String service,
         int weight) {
-    /** Name of the interface unless another is asked for. */
+    /** The default name of the interface. */
     public static final String DEFAULT_DEVICE = "dunlin0";
 
-    /** Marks {@link #sockets} by its identity, because released programs rule out both another component and another kind of {@link Place}. */
+    /**
+     * Marks {@link #sockets} by object identity, because a new record component or a new kind of {@link Place} would
+     * break programs written for released versions.
+     */
     private static final Place FOR_SOCKETS = new Place.InMemory();
 
-    /** Where an endpoint's packets come from and go to. */
+    /** The location of an endpoint's device: a network namespace, or the memory of the embedding program. */
     public sealed interface Place {
-        /** A TUN device in the network namespace that the path names, such as {@code /run/netns/web1}. */
+        /** A TUN device in the network namespace at the given path, such as {@code /run/netns/web1}. */
         record NamespacePath(Path path) implements Place {}
 
         /** A TUN device in the network namespace of a process. */
         record NamespacePid(long pid) implements Place {}
 
-        /** A TUN device in the namespace that the node itself runs in. */
+        /** A TUN device in the node's own network namespace. */
         record OwnNamespace() implements Place {}
 
-        /** No device: the embedding program reads and writes IP packets. Needs no privilege. */
+        /** No TUN device: the embedding program reads and writes the IP packets. Requires no privileges. */
         record InMemory() implements Place {}
     }
 
@@ -54,21 +61,21 @@ public record EndpointSpec(
         addresses = List.copyOf(addresses);
         routes = List.copyOf(routes);
         if (!device.matches("[^\\s/:]{1,15}") || device.equals(".") || device.equals("..")) {
-            throw new IllegalArgumentException("endpoint \"" + name + "\": device name \"" + device
-                    + "\": allowed are 1 to 15 characters without blanks, slashes and colons");
+            throw new IllegalArgumentException("endpoint \"" + name + "\": invalid device name \"" + device
+                    + "\": expected 1 to 15 characters without spaces, slashes or colons");
         }
         if (addresses.size() > 2
                 || addresses.size() == 2
                         && addresses.get(0).isIpv4() == addresses.get(1).isIpv4()) {
-            throw new IllegalArgumentException(
-                    "endpoint \"" + name + "\": addresses " + addresses + ": at most one of each IP version");
+            throw new IllegalArgumentException("endpoint \"" + name + "\": invalid addresses " + addresses
+                    + ": expected at most one of each IP version");
         }
         if (service != null) {
             LegalName.check("service", service);
         }
         if (weight < 1 || weight > Backend.MAX_WEIGHT) {
             throw new IllegalArgumentException(
-                    "endpoint \"" + name + "\": weight " + weight + ": allowed are 1 to " + Backend.MAX_WEIGHT);
+                    "endpoint \"" + name + "\": invalid weight " + weight + ": expected 1 to " + Backend.MAX_WEIGHT);
         }
     }
 
@@ -91,23 +98,27 @@ public record EndpointSpec(
         return new EndpointSpec(name, addresses, device, place, routes, service, weight);
     }
 
-    /** A TUN device in the network namespace at {@code path}. */
+    /** Places the endpoint's TUN device in the network namespace at {@code path}. */
     public EndpointSpec namespace(String path) {
         return new EndpointSpec(
                 name, addresses, device, new Place.NamespacePath(Path.of(path)), routes, service, weight);
     }
 
-    /** A TUN device in the network namespace of the process {@code pid}. */
+    /** Places the endpoint's TUN device in the network namespace of the process {@code pid}. */
     public EndpointSpec pid(long pid) {
         return new EndpointSpec(name, addresses, device, new Place.NamespacePid(pid), routes, service, weight);
     }
 
-    /** No device: the program that embeds the node reads and writes the packets, through {@link Endpoint#packets}. */
+    /** Uses no TUN device: the embedding program reads and writes the packets through {@link Endpoint#packets}. */
     public EndpointSpec inMemory() {
         return new EndpointSpec(name, addresses, device, new Place.InMemory(), routes, service, weight);
     }
 
-    /** No device: the program dials and listens through {@link Endpoint#socketFactory} and {@link Endpoint#serverSocketFactory}. It equals {@link #inMemory}, except that the endpoint refuses connections from the start instead of queuing their packets. */
+    /**
+     * Uses no TUN device: the embedding program connects and listens through {@link Endpoint#socketFactory} and
+     * {@link Endpoint#serverSocketFactory}. This is equivalent to {@link #inMemory}, except that the endpoint refuses
+     * connections from the start instead of queuing their packets.
+     */
     public EndpointSpec sockets() {
         return new EndpointSpec(name, addresses, device, FOR_SOCKETS, routes, service, weight);
     }
@@ -117,17 +128,20 @@ public record EndpointSpec(
         return place == FOR_SOCKETS;
     }
 
-    /** Stands behind this service. */
+    /** Makes the endpoint a backend of the given service. */
     public EndpointSpec service(String service) {
         return new EndpointSpec(name, addresses, device, place, routes, service, weight);
     }
 
-    /** Gets this many times the new flows of a backend with weight 1. */
+    /**
+     * Sets the load-balancing weight. The endpoint receives this many times as many new flows as a backend with weight
+     * 1.
+     */
     public EndpointSpec weight(int weight) {
         return new EndpointSpec(name, addresses, device, place, routes, service, weight);
     }
 
-    /** Adds a destination that is reached through the interface, {@code 0.0.0.0/0} for instance. */
+    /** Adds a route through the interface, such as {@code 0.0.0.0/0}. */
     public EndpointSpec route(String cidr) {
         var all = new ArrayList<>(routes);
         all.add(Cidr.parse(cidr));

@@ -8,14 +8,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which addresses beyond the overlay workloads reach through a node's {@linkplain EndpointOptions#gateway gateway}. Immutable; each method returns a changed copy. No record, so that it can
- * grow.
+ * The egress policy of a node's {@linkplain EndpointOptions#gateway gateway}: which addresses outside the overlay
+ * workloads may reach. Immutable; each setter returns a modified copy. This class is not a record, so that rules can be
+ * added compatibly.
  *
- * <p>Whatever the rules say, nobody reaches the host's loopback, the subnets of the node's networks, and the ports by which nodes talk to each other, on any host: a datagram to
- * another node's data path would come from an address that it trusts.
+ * <p>Regardless of the rules, workloads cannot reach the host's loopback addresses, the subnets of the node's networks,
+ * or the inter-node ports on any host. A datagram sent to another node's data path would come from an address which
+ * that node trusts.
  */
 public final class GatewayRules {
-    /** The link-local ranges, and the addresses outside them at which clouds serve a host's metadata and credentials. */
+    /**
+     * The link-local ranges, and the other addresses at which cloud providers serve instance metadata and credentials.
+     */
     private static final List<Cidr> PROTECTED = Stream.of(
                     "169.254.0.0/16",
                     "fe80::/10",
@@ -30,7 +34,7 @@ public final class GatewayRules {
             .map(Cidr::parse)
             .toList();
 
-    /** Allows everything except link-local addresses and the metadata addresses of clouds. */
+    /** The default rules, which allow everything except link-local addresses and cloud metadata addresses. */
     public static final GatewayRules DEFAULT = new GatewayRules(
             List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")), List.of(), new BitSet(), new BitSet());
 
@@ -40,8 +44,8 @@ public final class GatewayRules {
     /** The allowed ranges that lie within a protected range, and so open it deliberately. */
     private final List<Cidr> exceptions;
 
-    private final BitSet closedPorts; // never changed
-    private final BitSet closedHostPorts; // never changed
+    private final BitSet closedPorts; // never modified
+    private final BitSet closedHostPorts; // never modified
 
     private GatewayRules(List<Cidr> allowed, List<Cidr> denied, BitSet closedPorts, BitSet closedHostPorts) {
         this.allowed = List.copyOf(allowed);
@@ -56,7 +60,7 @@ public final class GatewayRules {
     }
 
     /**
-     * Allows these ranges, and no others. A link-local or metadata address is allowed only by a range that has no other
+     * Allows only the given ranges. A link-local or metadata address is allowed only by a range that contains no other
      * kind of address, such as {@code 169.254.169.254/32}.
      */
     public GatewayRules allow(List<Cidr> ranges) {
@@ -71,12 +75,12 @@ public final class GatewayRules {
         return new GatewayRules(allowed, ranges, closedPorts, closedHostPorts);
     }
 
-    /** Closes a further TCP and UDP port, on all hosts. */
+    /** Blocks an additional TCP and UDP port on all hosts. */
     public GatewayRules closePort(int port) {
         return new GatewayRules(allowed, denied, with(closedPorts, port), closedHostPorts);
     }
 
-    /** Closes a TCP and UDP port on the addresses of the node's own host. It stays open on other hosts. */
+    /** Blocks a TCP and UDP port on the addresses of the node's own host. The port remains reachable on other hosts. */
     public GatewayRules closeHostPort(int port) {
         return new GatewayRules(allowed, denied, closedPorts, with(closedHostPorts, port));
     }
@@ -87,12 +91,12 @@ public final class GatewayRules {
         return all;
     }
 
-    /** Whether workloads may reach an address at all. */
+    /** Returns whether workloads may reach the given address. */
     public boolean allows(IpAddress address) {
         return allows(address.high(), address.low());
     }
 
-    /** As {@link #allows(IpAddress)}, for an address that is in two longs: allocates nothing. */
+    /** Like {@link #allows(IpAddress)}, but takes the upper and lower 64 bits of the address and does not allocate. */
     public boolean allows(long high, long low) {
         return isIn(isIn(PROTECTED, high, low) ? exceptions : allowed, high, low) && !isIn(denied, high, low);
     }
@@ -106,12 +110,12 @@ public final class GatewayRules {
         return false;
     }
 
-    /** Whether a port is closed on all hosts. */
+    /** Returns whether the port is blocked on all hosts. */
     public boolean isClosed(int port) {
         return closedPorts.get(port);
     }
 
-    /** Whether a port is closed on the addresses of the node's own host, by {@link #closeHostPort}. */
+    /** Returns whether {@link #closeHostPort} has blocked the port on the addresses of the node's own host. */
     public boolean isClosedOnHost(int port) {
         return closedHostPorts.get(port);
     }

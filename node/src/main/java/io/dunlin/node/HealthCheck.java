@@ -5,21 +5,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How a service's backends are asked whether they serve: by the node that each lives on, from inside the endpoint's own namespace, at the first of its addresses.
- * Immutable; each method returns a changed copy.
+ * The health check of a service's backends. The node that hosts a backend probes the endpoint's first address from
+ * inside the endpoint's own namespace. Immutable; each setter returns a modified copy.
  *
- * <p>With or without one, a backend is healthy from the moment its endpoint is attached. The first question follows at once, and if that is not answered the backend
- * is unhealthy. One that has answered and does so no longer is found after {@code retries} × {@code interval} + {@code timeout} at the latest; shorter
- * intervals find it sooner, and cost a packet or two each. The first answer makes it healthy again.
+ * <p>With or without a health check, a backend is healthy as soon as its endpoint is attached. The first probe is sent
+ * immediately, and the backend becomes unhealthy if that probe fails. A backend that stops responding later is detected
+ * within {@code retries} × {@code interval} + {@code timeout}. Shorter intervals detect failures sooner, at the cost of
+ * a packet or two per probe. One successful probe makes the backend healthy again.
  *
- * @param kind how it is asked
- * @param port it is asked on, 1 to 65535
- * @param interval from the beginning of one question to that of the next, 100 ms to an hour
- * @param timeout for an answer, 10 ms to a minute, and no longer than the interval
- * @param retries questions in a row without an answer that make it unhealthy, 1 to 100. Of one that never answered the first is enough
+ * @param kind the type of probe
+ * @param port the port to probe, 1 to 65535
+ * @param interval the time from the start of one probe to the start of the next, 100 ms to 1 hour
+ * @param timeout how long to wait for a response, 10 ms to 1 minute, and no longer than the interval
+ * @param retries the number of consecutive failed probes that make a backend unhealthy, 1 to 100. One failure is enough
+ *     for a backend that has never responded
  */
 public record HealthCheck(Kind kind, int port, Duration interval, Duration timeout, int retries) {
-    /** As Docker's, but sooner: a question is a packet, not a process. */
+    /**
+     * The default interval. It is shorter than Docker's, because a probe sends a packet instead of starting a process.
+     */
     public static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(5);
 
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
@@ -34,27 +38,27 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
     private static final Duration LEAST_TIMEOUT = Duration.ofMillis(10);
     private static final Duration MOST_TIMEOUT = Duration.ofMinutes(1);
 
-    /** How a backend is asked. */
+    /** The type of probe. */
     public enum Kind {
-        /** It accepts a TCP connection, which is closed at once. */
+        /** Succeeds if the backend accepts a TCP connection, which is then closed immediately. */
         TCP_CONNECT,
-        /** It sends a UDP datagram back (RFC 862), or any other in answer. */
+        /** Succeeds if the backend responds to a UDP datagram, with an echo (RFC 862) or any other datagram. */
         UDP_ECHO
     }
 
     public HealthCheck {
         if (port < 1 || port > MAX_PORT) {
-            throw new IllegalArgumentException("health check of port " + port + ": allowed are 1 to " + MAX_PORT);
+            throw new IllegalArgumentException("invalid health check port " + port + ": expected 1 to " + MAX_PORT);
         }
         if (retries < 1 || retries > MAX_RETRIES) {
             throw new IllegalArgumentException(
-                    "health check with " + retries + " retries: allowed are 1 to " + MAX_RETRIES);
+                    "invalid health check retries " + retries + ": expected 1 to " + MAX_RETRIES);
         }
         check("interval", interval, LEAST_INTERVAL, MOST_INTERVAL);
         check("timeout", timeout, LEAST_TIMEOUT, MOST_TIMEOUT);
         if (timeout.compareTo(interval) > 0) {
-            throw new IllegalArgumentException("health check with timeout " + timeout + " and interval " + interval
-                    + ": a question is over before the next one");
+            throw new IllegalArgumentException("health check timeout " + timeout + " exceeds the interval " + interval
+                    + ": use a shorter timeout or a longer interval");
         }
         interval = Duration.ofMillis(interval.toMillis());
         timeout = Duration.ofMillis(timeout.toMillis());
@@ -63,7 +67,7 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
     private static void check(String what, Duration given, Duration least, Duration most) {
         if (given.compareTo(least) < 0 || given.compareTo(most) > 0) {
             throw new IllegalArgumentException(
-                    "health check with " + what + " " + given + ": allowed are " + least + " to " + most);
+                    "invalid health check " + what + " " + given + ": expected " + least + " to " + most);
         }
     }
 
@@ -76,20 +80,20 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
     }
 
     /**
-     * As people write it, {@code tcp:8080} or {@code udp:53}, with the usual times.
+     * Parses a health check such as {@code tcp:8080} or {@code udp:53}, with the default interval, timeout and retries.
      *
-     * @throws IllegalArgumentException naming what was given and what is allowed
+     * @throws IllegalArgumentException if the string is not a valid health check
      */
     public static HealthCheck parse(String text) {
         Matcher matcher = TEXT.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("health check \"" + text + "\": allowed are tcp:PORT and udp:PORT");
+            throw new IllegalArgumentException("invalid health check \"" + text + "\": expected tcp:PORT or udp:PORT");
         }
         int port = Integer.parseInt(matcher.group(2));
         return matcher.group(1).equals("tcp") ? tcp(port) : udp(port);
     }
 
-    /** As {@link #parse} reads it, without its times. */
+    /** Returns the protocol and port in the form that {@link #parse} accepts. */
     public String text() {
         return switch (kind) {
             case TCP_CONNECT -> "tcp:" + port;
@@ -97,14 +101,14 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
         };
     }
 
-    /** For people: {@code tcp:8080 every 5000 ms, timeout 2000 ms, 3 retries}. */
+    /** Returns a human-readable description, such as {@code tcp:8080 every 5000 ms, timeout 2000 ms, 3 retries}. */
     @Override
     public String toString() {
         return text() + " every " + interval.toMillis() + " ms, timeout " + timeout.toMillis() + " ms, " + retries
                 + (retries == 1 ? " retry" : " retries");
     }
 
-    /** A timeout that is longer becomes as long. */
+    /** Sets the interval, and shortens the timeout to the interval if it is longer. */
     public HealthCheck interval(Duration interval) {
         return new HealthCheck(kind, port, interval, timeout.compareTo(interval) > 0 ? interval : timeout, retries);
     }

@@ -11,20 +11,23 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link ClusterKeys} sees of a node: its cluster, and what that gives it to encrypt by. Any thread. */
+/**
+ * Adapts a node to {@link ClusterKeys}: exposes the cluster membership, and installs the keys in gossip and the data
+ * path. Thread-safe.
+ */
 final class KeyedNode implements ClusterKeys.Node {
     private final NodeContext node;
     private final ClusterMember member;
     private final @Nullable Managers managers;
     private final DataPathKeys dataPath;
 
-    /** Where associations go that follow from the cluster's keys. */
+    /** Receives the security associations that are derived from the cluster's keys. */
     interface DataPathKeys {
-        /** When it returns, no worker holds others. */
+        /** Installs the associations. When this method returns, no worker holds the previous ones. */
         void derive(SecurityAssociations associations) throws IOException;
     }
 
-    /** @param managers null: there are none, and every member gets keys */
+    /** @param managers the swarm's managers, or null without a swarm, in which case every member receives keys */
     KeyedNode(NodeContext node, ClusterMember member, @Nullable Managers managers, DataPathKeys dataPath) {
         this.managers = managers;
         this.node = node;

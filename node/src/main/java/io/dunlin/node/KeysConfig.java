@@ -6,12 +6,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the keys of encrypted networks are made and turned, by nodes that gossip encrypted. Immutable; {@code rotation} should be the same at all
- * nodes.
+ * Configures key rotation for encrypted networks. It applies only to nodes that use encrypted gossip. Immutable;
+ * {@code rotation} should be the same on all nodes.
  *
- * @param rotation how often, and by what limits
- * @param ringFile where the key ring is kept from one start to the next, with mode 0600, in a directory that is there. Null: in memory alone, so
- *     that nodes that all start at once make a new one; that costs them the grace time, and nothing else
+ * @param rotation the rotation interval and limits
+ * @param ringFile the file that stores the key ring across restarts, with mode 0600; its directory must exist. If null,
+ *     the ring is kept only in memory, and nodes that all restart at once generate a new ring. The only cost of that is
+ *     the grace period
  */
 public record KeysConfig(RotationConfig rotation, @Nullable Path ringFile) {
     public static final KeysConfig DEFAULT = new KeysConfig(RotationConfig.DEFAULT, null);

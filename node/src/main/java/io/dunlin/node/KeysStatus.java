@@ -4,18 +4,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Where a node stands in turning the keys of encrypted networks. A snapshot.
+ * A snapshot of the key rotation state of a node.
  *
- * @param epoch of the newest key; 0: there is none yet
- * @param due when it is to be followed by another; of no meaning without a key
- * @param waitingFor nodes that have not followed yet; empty if no change is under way
- * @param peers nodes that can be sent to, encrypted
+ * @param epoch the epoch of the newest key, or 0 if there is no key yet
+ * @param due the time of the next rotation; meaningless if there is no key
+ * @param waitingFor the nodes that have not yet acknowledged the rotation; empty if no rotation is in progress
+ * @param peers the number of nodes to which encrypted packets can be sent
  */
 public record KeysStatus(long epoch, Instant due, List<String> waitingFor, int peers) {
     /**
-     * A snapshot.
+     * Creates a snapshot.
      *
-     * @param waitingFor is copied
+     * @param waitingFor the names of the lagging nodes, which are copied
      */
     public KeysStatus {
         waitingFor = List.copyOf(waitingFor);

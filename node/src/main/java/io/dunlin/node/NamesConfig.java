@@ -7,24 +7,25 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node answers its workloads' questions for names. Immutable; each method returns a changed copy.
+ * Configures the DNS server that a node provides to its workloads. Immutable; each setter returns a modified copy.
  *
- * @param upstream whom it asks for names that a network does not know, unless that is {@linkplain NetworkSpec#internal internal}. Null: the name
- *     servers in the host's {@code /etc/resolv.conf}, as it is when they are asked
- * @param ttlSeconds how long answers about a network's own names may be kept, as {@link ZoneSpec#ttlSeconds}
- * @param namespaceFiles where {@code ip netns exec} looks for the resolv.conf of a namespace: there one is written for each named namespace that has
- *     an endpoint, unless there is one, and removed with the endpoint. Null: none is written
+ * @param upstream the servers that resolve external names, except for {@linkplain NetworkSpec#internal internal}
+ *     networks. If null, the servers listed in the host's {@code /etc/resolv.conf} at the time of the query are used
+ * @param ttlSeconds the TTL of the records for a network's own names; see {@link ZoneSpec#ttlSeconds}
+ * @param namespaceFiles the directory in which {@code ip netns exec} looks for the resolv.conf of a namespace, or null
+ *     to write no such files. The node writes one for each named namespace that has an endpoint, unless the file
+ *     exists, and removes it with the endpoint
  */
 public record NamesConfig(
         @Nullable UpstreamConfig upstream,
         int ttlSeconds,
         @Nullable Path namespaceFiles) {
-    /** The host's servers, 5 s, {@code /etc/netns}. */
+    /** The defaults: the host's DNS servers, a TTL of 5 seconds, and {@code /etc/netns}. */
     public static final NamesConfig DEFAULT =
             new NamesConfig(null, ZoneSpec.DEFAULT_TTL_SECONDS, NamespaceResolvConf.ROOT);
 
     public NamesConfig {
-        var _ = ZoneSpec.named("any").ttlSeconds(ttlSeconds); // refuses what cannot be
+        var _ = ZoneSpec.named("any").ttlSeconds(ttlSeconds); // validates the TTL
     }
 
     public NamesConfig upstream(UpstreamConfig servers) {
@@ -35,12 +36,12 @@ public record NamesConfig(
         return new NamesConfig(upstream, seconds, namespaceFiles);
     }
 
-    /** Writes no resolv.conf: workloads find the gateway address otherwise. */
+    /** Disables writing resolv.conf files. Workloads must learn the gateway address in some other way. */
     public NamesConfig withoutNamespaceFiles() {
         return new NamesConfig(upstream, ttlSeconds, null);
     }
 
-    /** What names of a network are answered like. */
+    /** Returns the DNS zone settings for a network. */
     ZoneSpec zone(NetworkSpec network) {
         return new ZoneSpec(network.name(), network.subnets(), network.isInternal(), ttlSeconds);
     }

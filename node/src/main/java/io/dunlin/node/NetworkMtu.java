@@ -2,16 +2,16 @@ package io.dunlin.node;
 
 import io.dunlin.vxlan.InnerMtu;
 
-/** The largest inner packet of a network. */
+/** Computes the MTU of a network, which is the size of its largest inner IP packet. */
 final class NetworkMtu {
     private static final int LEAST_IPV6 = 1280;
 
     private NetworkMtu() {}
 
     /**
-     * What was asked for, or else as much as the underlay leaves.
+     * Returns the configured MTU or, if there is none, the underlay MTU minus the encapsulation overhead.
      *
-     * @throws IllegalArgumentException if that does not fit
+     * @throws IllegalArgumentException if the underlay MTU is too small
      */
     static int of(NetworkSpec network, int underlayMtu, boolean isUnderlayIpv4) {
         int largest = InnerMtu.of(underlayMtu, isUnderlayIpv4, network.isEncrypted());
@@ -19,7 +19,7 @@ final class NetworkMtu {
         int least = network.subnets().stream().allMatch(subnet -> subnet.base().isIpv4()) ? InnerMtu.LEAST : LEAST_IPV6;
         if (largest < least) {
             throw new IllegalArgumentException("network \"" + network.name() + "\" needs an MTU of at least " + least
-                    + ", and the underlay's " + underlayMtu + " − " + overhead + " leaves " + largest);
+                    + ", but the underlay's " + underlayMtu + " − " + overhead + " leaves " + largest);
         }
         if (network.mtu() > largest) {
             throw new IllegalArgumentException("network \"" + network.name() + "\": MTU " + network.mtu()

@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A network's way to the outside on one node, which is there while an endpoint here uses it. */
+/** Manages the egress gateway of one network on one node. The gateway exists as long as a local endpoint uses it. */
 final class NetworkOutside {
-    /** In the forwarding table they stand for what no address of the network is. */
+    /** The unspecified addresses, which represent the default route in the forwarding table. */
     private static final List<IpAddress> ANY = List.of(IpAddress.parse("0.0.0.0"), IpAddress.parse("::"));
 
     private final NodeContext node;
     private final OverlayNetwork network;
 
-    // under the node's lock
+    // Guarded by the node's lock.
     private final Set<String> guests = new HashSet<>();
     private @Nullable NetworkGateway gateway;
 
@@ -31,11 +31,11 @@ final class NetworkOutside {
     }
 
     /**
-     * Lets an endpoint out that is to be attached.
+     * Sets up egress for an endpoint that is about to be attached.
      *
-     * @param endpoint with its addresses
-     * @return the endpoint with the routes that it needs for that
-     * @throws IllegalArgumentException if the network is internal, or the workload lives where the node does
+     * @param endpoint the endpoint, with its addresses already allocated
+     * @return the endpoint with the default routes that it needs
+     * @throws IllegalArgumentException if the network is internal, or the workload shares the node's network namespace
      */
     EndpointSpec admit(EndpointSpec endpoint, EndpointOptions options) throws IOException {
         if (!options.hasGateway()) {
@@ -43,30 +43,31 @@ final class NetworkOutside {
         }
         String whose = "endpoint \"" + endpoint.name() + "\"";
         if (network.spec().isInternal()) {
-            throw new IllegalArgumentException(whose + ": network \""
-                    + network.spec().name() + "\" is internal, and has no gateway to the outside");
+            throw new IllegalArgumentException(
+                    whose + ": network \"" + network.spec().name() + "\" is internal and has no gateway");
         }
-        if (options.looseDevice().isPresent()) { // whoever moves the device gives it its routes
+        if (options.looseDevice().isPresent()) { // the program that moves the device adds its routes
             open(endpoint);
             return endpoint;
         }
         Surroundings around = node.platform().surroundings(endpoint.place());
-        if (around.equals(Surroundings.NONE)) { // nobody's routes
+        if (around.equals(Surroundings.NONE)) { // there is no routing table to configure
             open(endpoint);
             return endpoint;
         }
         if (around.namespace().equals(node.namespace())) {
             if (options.yieldsToRoutes()) {
-                return endpoint; // which has the node's own way
+                return endpoint; // the workload uses the node's own default route
             }
-            throw new IllegalArgumentException(whose + " is in the network namespace of the node,"
-                    + " whose own packets would come back to it: take its gateway away");
+            throw new IllegalArgumentException(
+                    whose
+                            + " is in the node's own network namespace, where a gateway would create a routing loop: disable its gateway");
         }
         open(endpoint);
         return routed(endpoint, options.yieldsToRoutes(), around);
     }
 
-    /** Gives a workload a way for its questions for names, which may go to any server, unless it has one. */
+    /** Adds a default route, if the workload has none, so that its DNS queries to any server reach the node. */
     private EndpointSpec asking(EndpointSpec endpoint, EndpointOptions options) throws IOException {
         if (options.looseDevice().isPresent()) {
             return endpoint;
@@ -115,7 +116,7 @@ final class NetworkOutside {
         return opened;
     }
 
-    /** An endpoint is detached, or was not attached after all. Ends what it has open outside. */
+    /** Closes the external flows of an endpoint that was detached or failed to attach. */
     void dismiss(EndpointSpec endpoint) throws IOException {
         node.change(() -> {
             NetworkGateway there = gateway;
@@ -128,7 +129,7 @@ final class NetworkOutside {
                 for (IpAddress any : ANY) {
                     node.route(table -> table.removeRoute(network.vni(), any));
                 }
-                node.publishRoutes(); // before the device goes, which workers reach by them
+                node.publishRoutes(); // before the device is released, because workers reach it through these routes
                 node.devices().release(there.device());
             }
         });

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The endpoints that other nodes have in a network: {@link OverlayNetwork#peers}. Any thread. */
+/** The endpoints of other nodes in a network, as returned by {@link OverlayNetwork#peers}. Thread-safe. */
 public final class NetworkPeers {
     private final NodeContext node;
     private final OverlayNetwork network;
@@ -17,7 +17,10 @@ public final class NetworkPeers {
         this.network = network;
     }
 
-    /** All that are known by gossip, by name. Those made known by hand are {@link OverlayNetwork#remotes}. */
+    /**
+     * Returns all endpoints learned through gossip, sorted by name. For statically configured endpoints, see
+     * {@link OverlayNetwork#remotes}.
+     */
     public List<PeerEndpoint> all() {
         return all(_ -> true);
     }
@@ -30,23 +33,27 @@ public final class NetworkPeers {
         }
     }
 
-    /** How many there are: cheaper than {@link #all}. */
+    /** Returns the number of endpoints. This is cheaper than {@link #all}. */
     public int count() {
         synchronized (node.lock()) {
             return node.peers().count(network.vni());
         }
     }
 
-    /** The one of that name. Of several on different nodes, the first node's by name. */
+    /**
+     * Returns the endpoint with the given name. If several nodes have one, returns that of the node whose name sorts
+     * first.
+     */
     public Optional<PeerEndpoint> find(String name) {
         return all(name::equals).stream().findFirst();
     }
 
     /**
-     * Waits until another node has an endpoint of that name: packets to it find their way when this returns.
+     * Waits until another node has an endpoint with the given name. Packets can be routed to the endpoint when this
+     * method returns it.
      *
-     * @return the endpoint; empty if it did not come in time
-     * @throws IllegalStateException if the node does not gossip: it would wait for nothing
+     * @return the endpoint, or empty if the timeout elapsed
+     * @throws IllegalStateException if gossip is not configured, so that no endpoint could ever appear
      */
     public Optional<PeerEndpoint> await(String name, Duration timeout) throws InterruptedException {
         node.requireCluster();

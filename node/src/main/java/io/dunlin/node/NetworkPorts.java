@@ -13,7 +13,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ports of this host that lead to services of a network. As long as there are some, the node has an endpoint of its own in the network, from which it dials for their clients. Any thread.
+ * The published ports of this host that forward to services of one network (the ingress routing mesh). While any port
+ * is open, the node has an ingress endpoint in the network, from which it connects to backends on behalf of clients.
+ * Thread-safe.
  */
 public final class NetworkPorts {
     private static final int LONGEST_NAME = 63;
@@ -23,7 +25,7 @@ public final class NetworkPorts {
 
     private final List<OpenPort> open = new CopyOnWriteArrayList<>();
 
-    // under this
+    // Guarded by this.
     private @Nullable Endpoint entrance;
     private int users;
 
@@ -33,11 +35,13 @@ public final class NetworkPorts {
     }
 
     /**
-     * Has a port of this host lead to a service, whether or not that is there yet. A port at an address that this host does not have is left to the host that has it.
+     * Publishes a service on a port of this host. The service need not exist yet. If the port is restricted to an
+     * address that this host does not have, no socket is opened.
      *
-     * @param service its name
-     * @throws IOException if another program has the port, or the network's owner grants the node no address now
-     * @throws IllegalStateException if no address of the network is free
+     * @param service the service's name
+     * @throws IOException if another process has bound the port, or the network's owner cannot currently allocate an
+     *     address for the ingress endpoint
+     * @throws IllegalStateException if the network has no free address
      */
     public OpenPort open(String service, PublishedPort port) throws IOException {
         IpAddress address = port.address();
@@ -59,7 +63,7 @@ public final class NetworkPorts {
             opened.open();
             String folded = service.toLowerCase(Locale.ROOT);
             node.change(
-                    () -> { // in one step: what changes between the two would be taken back by the second
+                    () -> { // One atomic change: otherwise the initial status could overwrite a newer update.
                         opened.follow(network.services().watch((name, now) -> {
                             if (name.equals(folded)) {
                                 opened.become(now);
@@ -80,11 +84,11 @@ public final class NetworkPorts {
             return asked.isLoopbackAddress()
                     || node.dataPaths().inside(() -> NetworkInterface.getByInetAddress(asked) != null);
         } catch (IOException e) {
-            return false; // it is asked again
+            return false; // the check is repeated later
         }
     }
 
-    /** A port at an address of another host. */
+    /** A port that is restricted to an address of another host. */
     private record Elsewhere(NetworkPorts ports, String service, PublishedPort port, IpAddress address)
             implements OpenPort {
         @Override
@@ -94,16 +98,20 @@ public final class NetworkPorts {
 
         @Override
         public Optional<String> trouble() {
-            return ports.isOfHost(address) ? Optional.of("the host has " + address + " now") : Optional.empty();
+            return ports.isOfHost(address)
+                    ? Optional.of("address " + address + " has been added to this host")
+                    : Optional.empty();
         }
 
         @Override
         public void close() {}
     }
 
-    /** Why an endpoint that dials does so no more; empty: it does. */
+    /** Returns the reason why the given ingress endpoint is unusable, or empty if it is usable. */
     private synchronized Optional<String> silenced(Endpoint from) {
-        return from.equals(entrance) ? from.refusal() : Optional.of("the node has another address in the network");
+        return from.equals(entrance)
+                ? from.refusal()
+                : Optional.of("the node's ingress address in the network has changed");
     }
 
     private synchronized Endpoint enter() throws IOException {
@@ -122,7 +130,7 @@ public final class NetworkPorts {
         return entrance;
     }
 
-    /** Lists the ports that are open now. */
+    /** Returns the ports that are currently open. */
     public List<OpenPort> all() {
         return List.copyOf(open);
     }

@@ -27,17 +27,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services of a network. This node tells of those that it was asked for ({@link OverlayNetwork#service}); their virtual IPs come from the network's owner, as
- * addresses of endpoints do, so that none is both. Any thread.
+ * The services of a network. This node announces the services that were created on it with
+ * {@link OverlayNetwork#service}. The network's owner allocates both virtual IPs and endpoint addresses, so the two
+ * never collide. Thread-safe.
  *
- * <p>A node that is asked for a service that is there joins in telling of it: it is one service, with the VIP it has. Nodes that made one of the same
- * name when they could not hear each other agree on the elder as soon as they can.
+ * <p>If a service is created that already exists in the cluster, this node also announces the existing service, with
+ * its existing virtual IP. If nodes create services with the same name during a network partition, they converge on the
+ * oldest one once the partition heals.
  */
 public final class NetworkServices {
     private final NodeContext node;
     private final OverlayNetwork network;
 
-    // under the node's lock
+    // Guarded by the node's lock.
     private final Map<NameInNetwork, OverlayService> services = new LinkedHashMap<>();
     private final Set<NameInNetwork> making = new HashSet<>();
     private final SaidOnce said = new SaidOnce();
@@ -58,7 +60,7 @@ public final class NetworkServices {
             network.requireOpen();
             if (!making.add(name)) {
                 throw new IllegalStateException(
-                        "network \"" + networkName() + "\": service \"" + asked.name() + "\" is being made already");
+                        "network \"" + networkName() + "\": service \"" + asked.name() + "\" is already being created");
             }
         }
         try {
@@ -71,7 +73,7 @@ public final class NetworkServices {
         }
     }
 
-    /** Null if nobody tells one of that name. */
+    /** Joins the existing service with the given name. Returns null if no node announces one. */
     private @Nullable OverlayService joinIfThere(ServiceSpec asked, NameInNetwork name) {
         return node.<@Nullable OverlayService, RuntimeException>change(() -> {
             requireFree(asked, name);
@@ -84,10 +86,10 @@ public final class NetworkServices {
         boolean isVip = asked.mode() == Service.Mode.VIP;
         String holder = Holders.ofVips(asked.name());
         List<IpAddress> vips =
-                isVip ? node.addresses().attach(networkName(), holder, asked.vips()) : List.of(); // may wait
+                isVip ? node.addresses().attach(networkName(), holder, asked.vips()) : List.of(); // may block
         try {
             return node.change(() -> {
-                OverlayService joined = joinIfThere(asked, name); // heard of meanwhile
+                OverlayService joined = joinIfThere(asked, name); // another node may have announced it in the meantime
                 if (joined != null) {
                     return joined;
                 }
@@ -106,10 +108,9 @@ public final class NetworkServices {
 
     private OverlayService join(ServiceSpec asked, NameInNetwork name, ServiceRecord there) {
         if (!asked.isLike(there.spec())) {
-            throw new IllegalStateException("network \"" + networkName() + "\" has a service \"" + asked.name()
-                    + "\", made by node \"" + there.maker() + "\", which is another: "
-                    + there.spec().text()
-                    + "; asked for is " + asked.text());
+            throw new IllegalStateException("network \"" + networkName() + "\" already has a different service \""
+                    + asked.name() + "\", created by node \"" + there.maker() + "\": existing: "
+                    + there.spec().text() + "; requested: " + asked.text());
         }
         claimVips(there);
         return enter(name, there);
@@ -130,7 +131,10 @@ public final class NetworkServices {
         }
     }
 
-    /** They are the service's already; when who made it is gone they are to be ours. */
+    /**
+     * Claims the virtual IPs that the service already has, so that they stay allocated after the node that created it
+     * is gone.
+     */
     private void claimVips(ServiceRecord record) {
         if (!record.vips().isEmpty()) {
             node.addresses()
@@ -138,7 +142,10 @@ public final class NetworkServices {
         }
     }
 
-    /** An elder one may have been heard of. Under the node's lock. */
+    /**
+     * Adopts the definition of any older service with the same name as a local one. The caller must hold the node's
+     * lock.
+     */
     void revise() {
         services.forEach((name, service) -> {
             ServiceRecord own = service.record();
@@ -152,7 +159,7 @@ public final class NetworkServices {
                 claimVips(eldest);
             } else if (said.isNew(name.folded() + " of " + eldest.maker())) {
                 LOG.warn(
-                        "node {}: there are two services {} in network {}: ours is younger ({}), and is not used as long as that of node {} is there ({})",
+                        "node {}: there are two services {} in network {}: the local one ({}) is newer, and is ignored while that of node {} exists ({})",
                         node.name(),
                         own.spec().name(),
                         networkName(),
@@ -181,19 +188,19 @@ public final class NetworkServices {
         });
     }
 
-    /** Under the node's lock. */
+    /** Removes all services of this node. The caller must hold the node's lock. */
     void close() {
         List.copyOf(services.values()).forEach(OverlayService::close);
     }
 
-    /** The one of that name that this node itself tells of, whatever the name's case. */
+    /** Returns the service with the given name, ignoring case, if this node announces it. */
     public Optional<OverlayService> own(String name) {
         synchronized (lock()) {
             return Optional.ofNullable(services.get(NameInNetwork.of(network.vni(), name)));
         }
     }
 
-    /** Those that are known, of this node and of others, by name. */
+    /** Returns all known services of this node and other nodes, sorted by name. */
     public List<ServiceStatus> all() {
         synchronized (lock()) {
             return node.services().all(network.vni());
@@ -210,7 +217,7 @@ public final class NetworkServices {
                 node.services().directory().get().zone(network.vni().value()));
     }
 
-    /** The one of that name, whatever its case; empty if none is known. */
+    /** Returns the status of the service with the given name, ignoring case, or empty if the service is unknown. */
     public Optional<ServiceStatus> status(String name) {
         synchronized (lock()) {
             return node.services().status(NameInNetwork.of(network.vni(), name));
@@ -218,9 +225,10 @@ public final class NetworkServices {
     }
 
     /**
-     * Tells of each change from now on, until the network is closed: then of each service that it is gone.
+     * Registers a watcher for all future service changes. When the network is closed, the watcher is notified of the
+     * removal of each service.
      *
-     * @return to be closed when no more is to be told
+     * @return a handle that unregisters the watcher when it is closed
      * @throws IllegalStateException if the network is closed
      */
     public AutoCloseable watch(ServiceWatcher watcher) {
@@ -231,11 +239,12 @@ public final class NetworkServices {
     }
 
     /**
-     * Has an endpoint of this node stand behind these services from now on, and behind no others. They may be made later. All of them see it drain, or fail its health check.
+     * Makes a local endpoint a backend of exactly the given services, which need not exist yet. Draining the endpoint,
+     * or a failed health check, affects all of them.
      *
-     * @param services up to nine
-     * @throws IllegalArgumentException if one cannot be called so, or they are more
-     * @throws IllegalStateException if there is no such endpoint here
+     * @param services the names of up to nine services
+     * @throws IllegalArgumentException if a name is invalid, or there are too many services
+     * @throws IllegalStateException if this node has no such endpoint
      */
     public void assign(String endpoint, List<String> services) {
         node.change(() -> {
@@ -260,25 +269,30 @@ public final class NetworkServices {
     }
 
     /**
-     * Gives an endpoint of this node no new flows of its service from now on. Those it has go on; what is left after {@code time} is reset, counted at each
-     * client's node from when that hears of it. The endpoint stays attached.
+     * Drains a local backend: it receives no new flows of its service, while existing flows continue. Flows that remain
+     * after {@code time} are reset. Each client's node measures that time from when it learns of the drain. The
+     * endpoint stays attached.
      *
-     * @param time up to a day
-     * @throws IllegalArgumentException if the time is longer, or negative
-     * @throws IllegalStateException if there is no such endpoint here, or it stands behind no service
+     * @param time the drain timeout, at most one day
+     * @throws IllegalArgumentException if the timeout is negative or too long
+     * @throws IllegalStateException if this node has no such endpoint, or the endpoint is not a backend of a service
      */
     public void drain(String endpoint, Duration time) {
         node.change(() -> {
             Endpoint drained = require(endpoint);
             ServiceRole role = requireRole(drained);
-            var _ = role.draining(time); // checks it
+            var _ = role.draining(time); // validates the timeout
             drained.health().drain(time);
             retell(drained);
             record(role, endpoint, "drained");
         });
     }
 
-    /** Ends a {@link #drain}, which also says what is thrown: if the endpoint serves, as far as is known, it gets flows again. */
+    /**
+     * Cancels a {@link #drain}, so that the endpoint receives new flows again unless it is known to be unhealthy.
+     *
+     * @throws IllegalStateException if this node has no such endpoint, or the endpoint is not a backend of a service
+     */
     public void resume(String endpoint) {
         node.change(() -> {
             Endpoint resumed = require(endpoint);
@@ -305,17 +319,18 @@ public final class NetworkServices {
     private static ServiceRole requireRole(Endpoint endpoint) {
         ServiceRole role = endpoint.record().role();
         if (role == null) {
-            throw new IllegalStateException("endpoint \"" + endpoint.spec().name() + "\" stands behind no service");
+            throw new IllegalStateException(
+                    "endpoint \"" + endpoint.spec().name() + "\" is not a backend of any service");
         }
         return role;
     }
 
-    /** Its health check found something else than before. */
+    /** Handles a change in the result of an endpoint's health check. */
     void found(Endpoint endpoint) {
         node.change(() -> retell(endpoint));
     }
 
-    /** Tells all in which state it is, if that is another than was told. */
+    /** Announces the endpoint's backend state if it has changed. */
     private void retell(Endpoint endpoint) {
         EndpointRecord before = endpoint.record();
         ServiceRole role = before.role();
@@ -341,10 +356,10 @@ public final class NetworkServices {
     }
 
     /**
-     * Which endpoints of this node are to be asked whether they serve, and how: that follows from endpoints and services, of which some are others now. Under the
-     * node's lock.
+     * Collects the health checks to run on local endpoints, after endpoints or services have changed. The caller must
+     * hold the node's lock.
      *
-     * @param asked gets them. Endpoints in memory are not asked
+     * @param asked the map to which the checks are added. In-memory endpoints are not checked
      */
     void reviseHealth(Map<EndpointHealth, HealthCheck> asked) {
         for (Endpoint endpoint : network.endpoints()) {
@@ -372,7 +387,7 @@ public final class NetworkServices {
                 .flatMap(service -> service.backends().stream())
                 .filter(backend -> backend.name().equals(endpoint))
                 .findFirst()
-                .map(backend -> ": it is on node \"" + backend.node() + "\", which is to be asked")
+                .map(backend -> ": it is on node \"" + backend.node() + "\": send the request to that node")
                 .orElse("");
     }
 
@@ -380,18 +395,18 @@ public final class NetworkServices {
         network.requireOpen();
         if (services.containsKey(name)) {
             throw new IllegalStateException(
-                    "network \"" + networkName() + "\" has a service \"" + asked.name() + "\" already");
+                    "network \"" + networkName() + "\" already has a service \"" + asked.name() + "\"");
         }
         for (IpAddress vip : asked.vips()) {
             network.plan().require("service \"" + asked.name() + "\"", vip);
             NameInNetwork other = definitions().ownerOf(network.vni(), vip);
             if (other != null && !other.equals(name)) {
                 throw new IllegalStateException("service \"" + asked.name() + "\": address " + vip
-                        + " is the VIP of service \"" + other.folded() + "\": give it another");
+                        + " is the VIP of service \"" + other.folded() + "\": choose another address");
             }
             if (network.isTaken(vip)) {
-                throw new IllegalStateException(
-                        "service \"" + asked.name() + "\": address " + vip + " is an endpoint's: give it another");
+                throw new IllegalStateException("service \"" + asked.name() + "\": address " + vip
+                        + " is in use by an endpoint: choose another address");
             }
         }
     }

@@ -10,39 +10,44 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An overlay network as it is asked for. Immutable; each method returns a changed copy.
+ * The specification of an overlay network. Immutable; each setter returns a modified copy.
  *
  * @param name the network's name
- * @param vni its VXLAN network identifier, the same on all nodes. Null: that of the cluster's network of this name, and if there is none, one
- *     from the pool
- * @param subnets its address ranges, at most one of each IP version; the first host address of each is the gateway, which the node answers.
- *     None: those of the cluster's network of this name, and if there is none, from the pools ({@link PoolsConfig})
- * @param isEncrypted whether its packets cross the underlay sealed, and are taken no other way; the same on all nodes. A network that lacks VNI
- *     or subnet, and is there, is as it is
- * @param isInternal whether nothing beyond it is asked for names that it does not know: they do not exist. Whoever joins an
- *     internal network has it internal, too
- * @param mtu the largest inner IP packet, in bytes, the same on all nodes; 0: as much as the underlay's MTU leaves room for
+ * @param vni the VXLAN network identifier, which must be the same on all nodes. If null, the VNI of the cluster's
+ *     network with this name is used or, if there is no such network, one is allocated from the pool
+ * @param subnets the address ranges, at most one per IP version. The first host address of each is the gateway, which
+ *     the node serves. If empty, the subnets of the cluster's network with this name are used or, if there is no such
+ *     network, they are allocated from the pools ({@link PoolsConfig})
+ * @param isEncrypted whether packets are encrypted on the underlay and unencrypted ones are dropped; must be the same
+ *     on all nodes. A specification without a VNI or subnet inherits this setting from an existing network
+ * @param isInternal whether external DNS names are reported as nonexistent instead of being resolved upstream. A node
+ *     that joins an internal network inherits this setting
+ * @param mtu the size of the largest inner IP packet in bytes, which must be the same on all nodes, or 0 to derive it
+ *     from the underlay MTU
  */
 public record NetworkSpec(
         String name, @Nullable Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, int mtu) {
-    /** The first VNI of the pool; as in Docker's overlay driver. */
+    /** The first VNI of the pool, as in Docker's overlay driver. */
     public static final int FIRST_VNI = 4096;
 
-    /** Of a subnet with a gateway and an endpoint beside its first address and, in IPv4, its last. */
+    /**
+     * The host bits that a subnet needs for a gateway and one endpoint, in addition to its network address and IPv4
+     * broadcast address.
+     */
     static final int LEAST_HOST_BITS = 2;
 
     public NetworkSpec {
         LegalName.check("network", name);
         subnets = List.copyOf(subnets);
         if (mtu != 0 && (mtu < 576 || mtu > 65_535)) {
-            throw new IllegalArgumentException("network \"" + name + "\": MTU " + mtu
-                    + ": allowed are 576 to 65535 (1280 with IPv6), or 0 for what the underlay leaves");
+            throw new IllegalArgumentException("network \"" + name + "\": invalid MTU " + mtu
+                    + ": expected 576 to 65535 (at least 1280 with IPv6), or 0 to derive it from the underlay");
         }
         for (Cidr subnet : subnets) {
             int widest = subnet.base().bits() - LEAST_HOST_BITS;
             if (subnet.prefix() > widest) {
                 throw new IllegalArgumentException("network \"" + name + "\": subnet " + subnet
-                        + " has no room for a gateway and an endpoint: allowed are prefixes up to /" + widest);
+                        + " is too small for a gateway and an endpoint: expected a prefix of at most /" + widest);
             }
             if (!subnet.base().isIpv4() && mtu != 0 && mtu < 1280) {
                 throw new IllegalArgumentException(
@@ -53,8 +58,8 @@ public record NetworkSpec(
                 || subnets.size() == 2
                         && subnets.get(0).base().isIpv4()
                                 == subnets.get(1).base().isIpv4()) {
-            throw new IllegalArgumentException(
-                    "network \"" + name + "\": subnets " + subnets + ": at most one of each IP version");
+            throw new IllegalArgumentException("network \"" + name + "\": invalid subnets " + subnets
+                    + ": expected at most one of each IP version");
         }
     }
 
@@ -73,12 +78,15 @@ public record NetworkSpec(
         return new NetworkSpec(name, vni, all, isEncrypted, isInternal, mtu);
     }
 
-    /** Nothing of it leaves in the clear. The node needs a security association with each VTEP that takes part: {@link OverlayNode#associate}. */
+    /**
+     * Encrypts all traffic of the network on the underlay. The node needs a security association with each
+     * participating VTEP; see {@link OverlayNode#associate}.
+     */
     public NetworkSpec encrypted() {
         return new NetworkSpec(name, vni, subnets, true, isInternal, mtu);
     }
 
-    /** What its names do not say is not asked for elsewhere. */
+    /** Makes the network internal: DNS queries for external names are not forwarded upstream. */
     public NetworkSpec internal() {
         return new NetworkSpec(name, vni, subnets, isEncrypted, true, mtu);
     }
@@ -87,12 +95,15 @@ public record NetworkSpec(
         return new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, bytes);
     }
 
-    /** Whether it lacks neither VNI nor subnet: if it does, the cluster's network of its name or the pools fill them in. */
+    /**
+     * Returns whether both the VNI and a subnet are specified. Missing values are taken from the cluster's network with
+     * the same name, or from the pools.
+     */
     public boolean isWhole() {
         return vni != null && !subnets.isEmpty();
     }
 
-    /** The subnet that has {@code address}, if one does. */
+    /** Returns the subnet that contains {@code address}, if any. */
     public Optional<Cidr> subnetOf(IpAddress address) {
         return subnets.stream().filter(subnet -> subnet.contains(address)).findFirst();
     }

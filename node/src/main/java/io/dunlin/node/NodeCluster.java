@@ -24,7 +24,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a node does together with others, each part on a thread of its own: gossip, addresses, keys, and probes of the data path. Any thread. */
+/**
+ * Starts and stops the cluster components of a node: gossip, address allocation, key rotation and data-path probes.
+ * Each runs on its own thread. Thread-safe.
+ */
 final class NodeCluster {
     private final NodeContext context;
     private final Endings endings;
@@ -32,13 +35,16 @@ final class NodeCluster {
     private final SecureRandom entropy;
     private final KeyedNode.DataPathKeys dataPathKeys;
 
-    /** Written once; gossip's thread may ask earlier. */
+    /** The address allocator. Written once; the gossip thread may read it before then. */
     private volatile @Nullable GossipedAddresses addresses;
 
-    /** Null: no cluster, or none whose members talk encrypted, so that keys could be told. Written once; gossip's thread may ask earlier. */
+    /**
+     * Key rotation, or null without encrypted gossip, which is needed to distribute keys. Written once; the gossip
+     * thread may read it before then.
+     */
     private volatile @Nullable ClusterKeys keys;
 
-    /** @param managers null: the nodes decide everything among themselves */
+    /** @param managers the swarm's managers, or null if the nodes coordinate only through gossip */
     NodeCluster(
             NodeContext context,
             Endings endings,
@@ -52,7 +58,7 @@ final class NodeCluster {
         this.dataPathKeys = dataPathKeys;
     }
 
-    /** @param learn gets news of other nodes, on gossip's thread */
+    /** @param learn receives updates from other nodes, on the gossip thread */
     void start(Consumer<List<ClusterMember.News>> learn) throws IOException {
         NodeConfig config = context.config();
         context.prober()
@@ -97,10 +103,10 @@ final class NodeCluster {
         }
     }
 
-    /** Others reach it where they reach the data path, unless it says otherwise. */
+    /** Makes gossip listen on the data-path address if it has a wildcard listen address and no advertised address. */
     private GossipConfig reachable(GossipConfig gossip) {
         HostPort listen = gossip.listen();
-        InetAddress address = listen.address().getAddress(); // null for the name of a host
+        InetAddress address = listen.address().getAddress(); // null for a host name
         boolean isOnAll = address != null && address.isAnyLocalAddress();
         return isOnAll && gossip.advertise() == null
                 ? gossip.listen(new HostPort(context.dataPath().toString(), listen.port()).toString())
@@ -150,18 +156,18 @@ final class NodeCluster {
         }
     }
 
-    /** Those that turn; empty without a cluster that gossips encrypted. */
+    /** Returns the rotating cluster keys, or empty without encrypted gossip. */
     Optional<ClusterKeys> keys() {
         return Optional.ofNullable(keys);
     }
 
-    /** As {@link OverlayNode#waitsFor}. */
+    /** Implements {@link OverlayNode#waitsFor}. */
     List<String> waitsFor(BooleanSupplier isEncrypting) {
         var awaited = new ArrayList<String>();
         ClusterMember member = context.member();
         boolean mayHaveOthers = member != null && (member.isJoining() || member.members() > 1);
         if (mayHaveOthers && !context.addresses().knowsCluster()) {
-            awaited.add("news of the other nodes");
+            awaited.add("the state of the other nodes");
         }
         ClusterKeys turning = keys;
         if (turning != null && isEncrypting.getAsBoolean()) {
@@ -170,7 +176,7 @@ final class NodeCluster {
         return List.copyOf(awaited);
     }
 
-    /** Ends the threads that may wait for the node's lock: to be called without it. Idempotent. */
+    /** Stops the threads that may be waiting for the node's lock, so the caller must not hold that lock. Idempotent. */
     void stop() {
         context.prober().stop();
         ClusterKeys turning = keys;

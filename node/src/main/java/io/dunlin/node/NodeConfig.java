@@ -11,30 +11,34 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node sits on the underlay. Immutable; each method returns a changed copy:
- *
+ * The configuration of a node. Immutable; each setter returns a modified copy:
  * <pre>{@code NodeConfig.named("node-01").dataPath("192.168.39.1").port(4789)}</pre>
  *
  * @param name the node's name: 1 to 63 letters, digits, dots, underscores and hyphens
- * @param dataPath the node's own address on the underlay, IPv4 or IPv6: where other VTEPs send to, and what they see as the sender. It
- *     must be given before the node is started.
- * @param port UDP port of the data path on all VTEPs: 1 to 65,535; {@value #VXLAN_PORT} is what RFC 7348 assigns
- * @param underlayMtu the largest IP packet the underlay carries, in bytes: 1,280 to 65,535, or 0 to take that of the interface that has
+ * @param dataPath the node's IPv4 or IPv6 address on the underlay, which other VTEPs send to and see as the source
+ *     address. It must be set before the node is started
+ * @param port the UDP port of the data path on all VTEPs, 1 to 65,535; RFC 7348 assigns {@value #VXLAN_PORT}
+ * @param underlayMtu the MTU of the underlay in bytes, 1,280 to 65,535, or 0 to use the MTU of the interface that has
  *     the data-path address
- * @param socket which kind of socket carries the data path
- * @param workers threads of the data path, 1 to 64, or 0 for as many as suit the machine. Each flow keeps to one
- * @param offloads whether the kernel may hand over and take many packets as one, where it can. Without, each crosses alone, which costs
- *     several times as much; for comparison, and to look at single packets
- * @param aead what encrypts and decrypts packets of encrypted networks; looked for when the first one is needed
- * @param gossip how it finds the other nodes and hears of their endpoints, under the node's own name; all need the same data-path port. Null:
- *     it knows what it is told by hand. What is told by hand goes before what is gossiped. Its tables' limits default to {@link
- *     io.dunlin.gossip.TableLimits#DEFAULT}. One that listens on all addresses, and advertises none, listens on the data path's
- * @param keys how the keys of encrypted networks turn, where gossip is encrypted too
- * @param pools where networks without a subnet take one from, and endpoints without an address
- * @param names how workloads' questions for names are answered
- * @param maxFlows flows of workloads with services that are held at once, over all networks: {@value FlowTable#LEAST_FLOWS} to {@value
- *     FlowTable#MOST_FLOWS}. Memory comes with the flows, 110 bytes each, most of them direct buffers, which the JVM has to be allowed ({@code
- *     -XX:MaxDirectMemorySize}, by default as much as the heap). When it is full the least useful one goes
+ * @param socket the socket implementation of the data path
+ * @param workers the number of data-path threads, 1 to 64, or 0 to choose it based on the machine. Each flow is handled
+ *     by one worker
+ * @param offloads whether to use segmentation and receive offloads (GSO and GRO) where the kernel supports them.
+ *     Without offloads, each packet crosses the kernel boundary separately, which costs several times as much. Disable
+ *     them only for comparisons or to inspect individual packets
+ * @param aead the AES-GCM implementation for encrypted networks, which is loaded on first use
+ * @param gossip the gossip settings for discovering other nodes and their endpoints, or null to use only static
+ *     configuration. The member name must equal the node's name, and all nodes must use the same data-path port. Static
+ *     entries take precedence over gossiped ones. The table limits default to
+ *     {@link io.dunlin.gossip.TableLimits#DEFAULT}. With a wildcard listen address and no advertised address, gossip
+ *     listens on the data-path address
+ * @param keys the key rotation settings for encrypted networks, which apply if gossip is also encrypted
+ * @param pools the pools from which subnets and endpoint addresses are allocated
+ * @param names the settings of the DNS server for workloads
+ * @param maxFlows the maximum number of tracked flows between workloads and services across all networks,
+ *     {@value FlowTable#LEAST_FLOWS} to {@value FlowTable#MOST_FLOWS}. Memory is allocated on demand, 110 bytes per
+ *     flow. Most of it is in direct buffers, which count against {@code -XX:MaxDirectMemorySize} (by default the
+ *     maximum heap size). When the table is full, the least useful flow is evicted
  */
 public record NodeConfig(
         String name,
@@ -50,30 +54,39 @@ public record NodeConfig(
         PoolsConfig pools,
         NamesConfig names,
         int maxFlows) {
-    /** RFC 7348 section 8.2 (IANA). */
+    /** The IANA-assigned VXLAN port (RFC 7348 section 8.2). */
     public static final int VXLAN_PORT = VxlanHeader.PORT;
 
     private static final int MAX_WORKERS = 64;
 
-    /** Which kind of socket carries the data path. */
+    /** The socket implementation of the data path. */
     public enum SocketKind {
-        /** {@link #LINUX} where it can be had, else {@link #PORTABLE}, which is then said at start. */
+        /**
+         * Uses {@link #LINUX} if it is available. Otherwise falls back to {@link #PORTABLE} and reports that at
+         * startup.
+         */
         AUTO,
-        /** System calls by the batch; Linux on x86-64 and aarch64, with native access enabled. */
+        /** Uses batched system calls. Requires Linux on x86-64 or aarch64, with native access enabled. */
         LINUX,
-        /** Any operating system, no native access: one datagram at a time. Several times slower. */
+        /**
+         * Transfers one datagram at a time, which is several times slower. Works on any operating system without native
+         * access.
+         */
         PORTABLE
     }
 
-    /** What computes AES-GCM. */
+    /** An implementation of AES-GCM. */
     public enum Engine {
-        /** The fastest for packets that this machine has: ipsec-mb, else OpenSSL, else the JDK's. */
+        /** The fastest available implementation: ipsec-mb, then OpenSSL, then the JDK. */
         AUTO(""),
-        /** Intel's library, on x86-64. */
+        /** Intel's ipsec-mb library, on x86-64. */
         IPSEC_MB("ipsec-mb"),
         /** OpenSSL 3. */
         OPENSSL("openssl"),
-        /** The JDK's own: always there, allocates a kilobyte for each packet, and cannot wipe its keys. */
+        /**
+         * The JDK's implementation. It is always available, but allocates a kilobyte per packet and cannot wipe its
+         * keys.
+         */
         JDK("jdk");
 
         private final String prefix;
@@ -83,18 +96,18 @@ public record NodeConfig(
         }
 
         /**
-         * Loads the engine, and no other.
+         * Loads only this engine.
          *
-         * @throws IllegalArgumentException if this machine does not have it, with the reason
+         * @throws IllegalArgumentException if the engine is not available on this machine; the message gives the reason
          */
         public AeadEngine load() {
             return this == AUTO ? AeadEngines.loadBest() : AeadEngines.load(prefix);
         }
 
         /**
-         * Chooses the engine among those that are loaded. {@link #AUTO} goes by their measurement.
+         * Selects this engine from those already loaded. {@link #AUTO} selects the one that was measured to be fastest.
          *
-         * @throws IllegalArgumentException if this machine does not have it, with the reason
+         * @throws IllegalArgumentException if the engine is not available on this machine; the message gives the reason
          */
         public AeadEngine of(AeadEngines engines) {
             return this == AUTO ? engines.fastest() : engines.named(prefix);
@@ -105,23 +118,23 @@ public record NodeConfig(
         LegalName.check("node", name);
         if (port < 1 || port > 65_535) {
             throw new IllegalArgumentException(
-                    "node \"" + name + "\": data-path port " + port + ": allowed are 1 to 65535");
+                    "node \"" + name + "\": invalid data-path port " + port + ": expected 1 to 65535");
         }
         if (underlayMtu != 0 && (underlayMtu < 1280 || underlayMtu > 65_535)) {
-            throw new IllegalArgumentException("node \"" + name + "\": underlay MTU " + underlayMtu
-                    + ": allowed are 1280 to 65535, or 0 for the interface's own");
+            throw new IllegalArgumentException("node \"" + name + "\": invalid underlay MTU " + underlayMtu
+                    + ": expected 1280 to 65535, or 0 to use the interface's MTU");
         }
         if (workers < 0 || workers > MAX_WORKERS) {
-            throw new IllegalArgumentException("node \"" + name + "\": " + workers + " workers: allowed are 1 to "
-                    + MAX_WORKERS + ", or 0 for as many as suit the machine");
+            throw new IllegalArgumentException("node \"" + name + "\": invalid number of workers " + workers
+                    + ": expected 1 to " + MAX_WORKERS + ", or 0 to choose automatically");
         }
         if (maxFlows < FlowTable.LEAST_FLOWS || maxFlows > FlowTable.MOST_FLOWS) {
-            throw new IllegalArgumentException("node \"" + name + "\": " + maxFlows + " flows of services: allowed are "
-                    + FlowTable.LEAST_FLOWS + " to " + FlowTable.MOST_FLOWS);
+            throw new IllegalArgumentException("node \"" + name + "\": invalid maximum number of flows " + maxFlows
+                    + ": expected " + FlowTable.LEAST_FLOWS + " to " + FlowTable.MOST_FLOWS);
         }
         if (gossip != null && !gossip.name().equals(name)) {
             throw new IllegalArgumentException(
-                    "node \"" + name + "\" gossips as \"" + gossip.name() + "\": give the member the node's name");
+                    "node \"" + name + "\" has the gossip name \"" + gossip.name() + "\": the two names must be equal");
         }
     }
 
@@ -171,35 +184,36 @@ public record NodeConfig(
     }
 
     /**
-     * Finds the other nodes by gossip, through any of these: {@code HOST} or {@code HOST:PORT}. It is reached at its data path's address. None: it
-     * waits to be joined. {@link #gossip} has more choices.
+     * Enables gossip and joins the cluster through any of the given members, each written as {@code HOST} or
+     * {@code HOST:PORT}. Other nodes reach this node at its data-path address. With no members, the node waits for
+     * others to join it. Use {@link #gossip} for more settings.
      */
     public NodeConfig join(String... members) {
         GossipConfig before = gossip == null ? GossipConfig.named(name) : gossip;
         return gossip(before.join(members));
     }
 
-    /** Finds the other nodes, and their endpoints, by gossip. */
+    /** Enables discovery of other nodes and their endpoints through gossip. */
     public NodeConfig gossip(GossipConfig gossip) {
         return with(parts -> parts.gossip = gossip);
     }
 
-    /** Makes and turns the keys of encrypted networks so. */
+    /** Sets the key rotation settings for encrypted networks. */
     public NodeConfig keys(KeysConfig keys) {
         return with(parts -> parts.keys = keys);
     }
 
-    /** Takes subnets, VNIs and addresses so. */
+    /** Sets the pools from which subnets, VNIs and addresses are allocated. */
     public NodeConfig pools(PoolsConfig pools) {
         return with(parts -> parts.pools = pools);
     }
 
-    /** Answers for names so. */
+    /** Sets the DNS settings. */
     public NodeConfig names(NamesConfig names) {
         return with(parts -> parts.names = names);
     }
 
-    /** Holds so many flows of services. */
+    /** Sets the maximum number of tracked service flows. */
     public NodeConfig maxFlows(int count) {
         return with(parts -> parts.maxFlows = count);
     }
@@ -210,7 +224,7 @@ public record NodeConfig(
         return parts.config();
     }
 
-    /** The components while a copy is made: so that one place knows their order, and not each method. */
+    /** A mutable copy of the record components, so that the setters need not repeat their order. */
     private static final class Parts {
         private final String name;
         private @Nullable IpAddress dataPath;

@@ -34,12 +34,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a node that its networks, endpoints and services share, the lock that guards them, and {@link #change}: whatever changes them does it there.
+ * The components of a node that its networks, endpoints and services share, and the lock that guards them. Every
+ * modification goes through {@link #change}.
  *
- * <p>The parts are built in the order in which they need each other; {@link Endings} has the order in which they end.
+ * <p>The components are created in dependency order; {@link Endings} defines the shutdown order.
  */
 final class NodeContext {
-    /** Between two looks, in milliseconds: what gossip holds a member for changes without a change of the node. */
+    /**
+     * The longest wait between two polls, in milliseconds. Polling is needed because a member's gossip state can change
+     * without a change of the node.
+     */
     private static final long LONGEST_WAIT = 100;
 
     private final Object lock = new Object();
@@ -64,26 +68,31 @@ final class NodeContext {
 
     private final OutsideClients clients;
 
-    /** Null without a cluster. Written once, before the node has a network. */
+    /** The gossip member, or null without a cluster. Written once, before the node has a network. */
     private volatile @Nullable ClusterMember member;
 
-    /** Written once, before the node has a network. */
+    /** The address allocator. Written once, before the node has a network. */
     private volatile @Nullable AddressAuthority addresses;
 
-    /** Published with release, read with acquire once per batch. Written under the lock. */
+    /**
+     * The forwarding table. Published with release semantics under the lock; workers read it with acquire semantics
+     * once per batch.
+     */
     private final AtomicReference<ForwardingTable> table = new AtomicReference<>(ForwardingTable.empty());
 
-    // under the lock
+    // Guarded by the lock.
     private final List<Consumer<ForwardingTable.Edit>> unpublished = new ArrayList<>();
     private int changes;
     private @Nullable HostSockets hostSockets;
 
     /**
-     * Starts the data path and what it answers by. If that fails, {@code endings} has what was started.
+     * Starts the data path and the components that it depends on. On failure, {@code endings} holds whatever was
+     * started.
      *
-     * @param gatewayRules with all ports that are closed
-     * @param entropy that nobody can foretell: names that are asked upstream are protected by it
-     * @param whenServicesChange runs under the lock when services, or who is behind them, may be others; it may change them once more
+     * @param gatewayRules the egress rules, including all blocked ports
+     * @param entropy a secure random source, which protects upstream DNS queries against spoofing
+     * @param whenServicesChange runs under the lock when services or their backends may have changed; it may modify
+     *     them again
      */
     NodeContext(
             NodeConfig config,
@@ -128,7 +137,7 @@ final class NodeContext {
         endings.add(Endings.Part.HOST_SOCKETS, this::closeHostSockets);
     }
 
-    /** A change of the node, made under its lock. */
+    /** A modification of the node that runs under its lock. */
     interface Change<T extends @Nullable Object, E extends Exception> {
         T make() throws E;
     }
@@ -139,8 +148,9 @@ final class NodeContext {
     }
 
     /**
-     * Changes the node under its lock. When it is done, the data path gets the {@linkplain #route routes} that it changed in one new table, and services
-     * follow, whose watchers may call the node. Changes inside a change are part of it.
+     * Modifies the node under its lock. Afterwards, all modified {@linkplain #route routes} are published to the data
+     * path as one new table, and then the services are updated, whose watchers may call the node. A nested change is
+     * part of the enclosing one.
      */
     <T extends @Nullable Object, E extends Exception> T change(Change<T, E> change) throws E {
         synchronized (lock) {
@@ -158,7 +168,7 @@ final class NodeContext {
         }
     }
 
-    /** The same without a result. */
+    /** Modifies the node under its lock, without returning a result. */
     <E extends Exception> void change(Step<E> step) throws E {
         this.<@Nullable Void, E>change(() -> {
             step.make();
@@ -167,15 +177,16 @@ final class NodeContext {
     }
 
     /**
-     * Waits for something that a {@link #change} brings.
+     * Waits for a condition that a {@link #change} brings about.
      *
-     * @param look is asked under the lock now, and after each change
-     * @return what it found; empty if there was nothing in time
+     * @param look evaluated under the lock, immediately and after each change
+     * @return the first value found, or empty if the timeout elapsed
      */
     <T> Optional<T> await(Supplier<Optional<T>> look, Duration timeout) throws InterruptedException {
         synchronized (lock) {
             if (changes > 0) {
-                throw new IllegalStateException("a watcher of node \"" + name() + "\" cannot wait for its changes");
+                throw new IllegalStateException(
+                        "a watcher of node \"" + name() + "\" must not wait for changes of that node");
             }
             long end = nanoClock.getAsLong() + TimeUnit.NANOSECONDS.convert(timeout);
             while (true) {
@@ -189,12 +200,17 @@ final class NodeContext {
         }
     }
 
-    /** Changes routes: the data path sees it when the {@link #change} is done, or after {@link #publishRoutes}. Under the lock. */
+    /**
+     * Queues a route modification, which the data path sees when the {@link #change} completes or after
+     * {@link #publishRoutes}. The caller must hold the lock.
+     */
     void route(Consumer<ForwardingTable.Edit> edit) {
         unpublished.add(edit);
     }
 
-    /** Has the data path take its next batch by the routes as they are now. Under the lock. */
+    /**
+     * Publishes the current routes, so that the data path uses them for its next batch. The caller must hold the lock.
+     */
     void publishRoutes() {
         if (unpublished.isEmpty() && !peers.hasChanges()) {
             return;
@@ -230,12 +246,12 @@ final class NodeContext {
         return config.name();
     }
 
-    /** The node's own address on the underlay. */
+    /** Returns the node's own address on the underlay. */
     IpAddress dataPath() {
         return dataPath;
     }
 
-    /** The address by which other nodes know it: another one behind NAT. */
+    /** Returns the address at which other nodes reach this node. Behind NAT, it differs from the data-path address. */
     IpAddress reachedAt() {
         return reachedAt;
     }
@@ -248,17 +264,17 @@ final class NodeContext {
         return platform;
     }
 
-    /** Monotonic. */
+    /** Returns the monotonic clock, in nanoseconds. */
     LongSupplier nanoClock() {
         return nanoClock;
     }
 
-    /** Randomness that nobody can foretell. */
+    /** Returns the cryptographically secure random source. */
     SecureRandom entropy() {
         return entropy;
     }
 
-    /** The time of people's clocks, in milliseconds since 1970. */
+    /** Returns the wall clock, in milliseconds since the epoch. */
     LongSupplier wallClock() {
         return wallClock;
     }
@@ -275,42 +291,45 @@ final class NodeContext {
         return dataPaths;
     }
 
-    /** Under the lock. */
+    /** Returns the endpoint devices. The caller must hold the lock. */
     Devices devices() {
         return devices;
     }
 
-    /** Under the lock. */
+    /** Returns the state learned from other nodes. The caller must hold the lock. */
     GossipedPeers peers() {
         return peers;
     }
 
-    /** Under the lock. */
+    /** Returns the known services. The caller must hold the lock. */
     KnownServices services() {
         return services;
     }
 
-    /** Under the lock. */
+    /** Returns the registry of external clients. The caller must hold the lock. */
     OutsideClients clients() {
         return clients;
     }
 
-    /** Under the lock. */
+    /** Returns the DNS server. The caller must hold the lock. */
     NodeNames names() {
         return names;
     }
 
-    /** The memory that all of the node's TCP stacks share. */
+    /** Returns the memory budget that all of the node's TCP stacks share. */
     BufferBudget bufferBudget() {
         return bufferBudget;
     }
 
-    /** Under the lock. */
+    /** Returns the egress gateway. The caller must hold the lock. */
     NodeGateway gateway() {
         return gateway;
     }
 
-    /** What the node has on its host for workloads that reach the outside, and for clients that come from there. Their thread begins with the first call. */
+    /**
+     * Returns the event loop for the host sockets that carry egress and published-port traffic. The first call starts
+     * its thread.
+     */
     HostSockets hostSockets() throws IOException {
         synchronized (lock) {
             if (hostSockets == null) {
@@ -330,27 +349,27 @@ final class NodeContext {
         }
     }
 
-    /** Tells the network namespace that the node is in from others; empty where there are none. */
+    /** Returns an identifier of the node's network namespace, or an empty string on platforms without namespaces. */
     String namespace() throws IOException {
         return dataPaths.inside(() ->
                 platform.surroundings(new EndpointSpec.Place.OwnNamespace()).namespace());
     }
 
-    /** Null without a cluster. */
+    /** Returns the gossip member, or null without a cluster. */
     @Nullable
     ClusterMember member() {
         return member;
     }
 
-    /** @throws IllegalStateException without a cluster: the node hears of no other */
+    /** @throws IllegalStateException if gossip is not configured */
     void requireCluster() {
         if (member == null) {
-            throw new IllegalStateException(
-                    "node \"" + name() + "\" does not gossip, and hears of no other: give it NodeConfig.join");
+            throw new IllegalStateException("node \"" + name()
+                    + "\" does not use gossip, so it cannot discover other nodes: configure NodeConfig.join");
         }
     }
 
-    /** Not under the lock where it waits. */
+    /** Returns the address allocator. Its blocking methods must not be called under the lock. */
     AddressAuthority addresses() {
         return Objects.requireNonNull(addresses);
     }

@@ -7,9 +7,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * The one list of a node's problems, which the {@code status} command, the web page, the metrics and {@code node ls} all read. Thread-safe.
+ * The list of a node's problems, shared by the {@code status} command, the web page, the metrics and {@code node ls}.
+ * Thread-safe.
  *
- * <p>Nothing is cached: each call asks every source, so a problem disappears as soon as its cause does.
+ * <p>Nothing is cached: each call queries every source, so a problem disappears as soon as its cause does.
  *
  * @see OverlayNode#health()
  */
@@ -18,7 +19,9 @@ public final class NodeHealth {
 
     NodeHealth() {}
 
-    /** Returns what is wrong right now, at most one problem for each kind and subject. The list is empty if the node is healthy. */
+    /**
+     * Returns the current problems, at most one for each kind and subject. The list is empty if the node is healthy.
+     */
     public List<Problem> problems() {
         var problems = new ArrayList<Problem>();
         var seen = new HashSet<List<String>>();
@@ -34,9 +37,10 @@ public final class NodeHealth {
     }
 
     /**
-     * Adds a source of problems for the rest of the node's life.
+     * Adds a source of problems for the lifetime of the node.
      *
-     * @param source called for each report, on the thread that asks for it. If it throws, the exception is reported as a problem
+     * @param source called for each report, on the requesting thread. If it throws, the exception is reported as a
+     *     problem
      */
     public void include(Supplier<List<Problem>> source) {
         sources.add(source);

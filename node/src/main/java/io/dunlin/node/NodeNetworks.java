@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The networks that a node takes part in, in the order they were made. Under the node's lock. */
+/** The networks that a node is attached to, in creation order. Guarded by the node's lock. */
 final class NodeNetworks {
     private final NodeContext node;
     private final NodeSockets sockets;
@@ -23,7 +23,7 @@ final class NodeNetworks {
         this.encryption = new NodeEncryption(node.name(), node.config().aead(), node.dataPaths(), this::isEncrypting);
     }
 
-    /** Needs no lock. */
+    /** Returns the node's socket stacks. The caller need not hold the lock. */
     NodeSockets sockets() {
         return sockets;
     }
@@ -32,7 +32,7 @@ final class NodeNetworks {
         return encryption;
     }
 
-    /** Whether the node takes part in an encrypted network. */
+    /** Returns whether the node is attached to an encrypted network. */
     boolean isEncrypting() {
         return networks.values().stream().anyMatch(network -> network.spec().isEncrypted());
     }
@@ -41,12 +41,12 @@ final class NodeNetworks {
         return List.copyOf(networks.values());
     }
 
-    /** @throws IllegalStateException if the node takes part in a network of that name or VNI */
+    /** @throws IllegalStateException if the node is already attached to a network with that name or VNI */
     void requireNew(NetworkSpec spec) {
         for (OverlayNetwork other : networks.values()) {
             if (other.spec().name().equals(spec.name())) {
                 throw new IllegalStateException(
-                        "node \"" + node.name() + "\" has a network \"" + spec.name() + "\" already");
+                        "node \"" + node.name() + "\" already has a network \"" + spec.name() + "\"");
             }
             if (other.vni().equals(spec.vni())) {
                 throw new IllegalStateException("network \"" + spec.name() + "\": VNI " + spec.vni()
@@ -56,9 +56,10 @@ final class NodeNetworks {
     }
 
     /**
-     * Takes part in a network, with what is known of it. Inside a {@linkplain NodeContext#change change}.
+     * Attaches the node to a network and applies the state already known for it. Must be called inside a
+     * {@linkplain NodeContext#change change}.
      *
-     * @param spec that lacks nothing, and is new
+     * @param spec the complete specification of a network that the node is not yet attached to
      */
     OverlayNetwork add(NetworkSpec spec) {
         var network = new OverlayNetwork(
@@ -67,7 +68,7 @@ final class NodeNetworks {
                 spec,
                 NetworkMtu.of(spec, node.underlayMtu(), node.dataPath().isIpv4()));
         if (spec.isEncrypted()) {
-            var _ = encryption.engine(); // before anything is done: this machine may lack the one that was asked for
+            var _ = encryption.engine(); // fail early if the configured engine is not available on this machine
         }
         networks.put(spec.name(), network);
         if (spec.isEncrypted()) {
@@ -81,7 +82,7 @@ final class NodeNetworks {
         return network;
     }
 
-    /** A node that had no encrypted network may know its cluster's keys already. */
+    /** Installs the cluster's keys, which the node may have received before it had an encrypted network. */
     private void adoptDerived(NetworkSpec spec) {
         try {
             encryption.adopt();
@@ -91,17 +92,23 @@ final class NodeNetworks {
         }
     }
 
-    /** It is closed. */
+    /** Removes a network that has been closed. */
     void forget(OverlayNetwork network) {
         networks.remove(network.spec().name(), network);
     }
 
-    /** Elder services than those of this node may have been heard of. Inside a {@linkplain NodeContext#change change}. */
+    /**
+     * Adopts older definitions of local services that have been learned from other nodes. Must be called inside a
+     * {@linkplain NodeContext#change change}.
+     */
     void reviseServices() {
         networks.values().forEach(network -> network.services().revise());
     }
 
-    /** Which backends here are to be asked whether they serve may be others now. Inside a {@linkplain NodeContext#change change}. */
+    /**
+     * Recomputes which local backends are health-checked. Must be called inside a {@linkplain NodeContext#change
+     * change}.
+     */
     void reviseHealth(HealthChecks health) {
         var asked = new HashMap<EndpointHealth, HealthCheck>();
         networks.values().forEach(network -> network.services().reviseHealth(asked));
@@ -109,9 +116,9 @@ final class NodeNetworks {
     }
 
     /**
-     * Closes all, the last one first.
+     * Closes all networks in reverse creation order.
      *
-     * @throws IOException if one could not be closed as it should; all are closed
+     * @throws IOException if closing a network failed; the others are still closed
      */
     void close() throws IOException {
         IOException failure = null;

@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node can have beside its {@link NodeConfig}. Immutable: each method returns a changed copy. No record, so that it can grow: a component more would
- * break programs that take a record apart.
+ * Settings of a node in addition to its {@link NodeConfig}. Immutable; each setter returns a modified copy. This class
+ * is not a record, because adding a record component would break programs that use record patterns.
  */
 public final class NodeOptions {
     public static final NodeOptions DEFAULT = new NodeOptions(null, GatewayRules.DEFAULT, Duration.ofSeconds(5), 0);
@@ -19,7 +19,7 @@ public final class NodeOptions {
     private final GatewayRules gateway;
     private final Duration drainTimeout;
 
-    /** In bytes; 0 selects the default. */
+    /** The limit of TCP buffer memory in bytes; 0 selects the default. */
     private final long bufferLimit;
 
     private NodeOptions(@Nullable IpAddress advertise, GatewayRules gateway, Duration drainTimeout, long bufferLimit) {
@@ -29,7 +29,10 @@ public final class NodeOptions {
         this.bufferLimit = bufferLimit;
     }
 
-    /** Says which addresses beyond the overlay workloads reach, as far as {@link EndpointOptions#gateway} lets them. */
+    /**
+     * Sets which addresses outside the overlay are reachable for workloads that have a
+     * {@linkplain EndpointOptions#gateway gateway}.
+     */
     public NodeOptions gateway(GatewayRules rules) {
         return new NodeOptions(advertise, rules, drainTimeout, bufferLimit);
     }
@@ -71,18 +74,21 @@ public final class NodeOptions {
         return bufferLimit == 0 ? BufferBudget.ofHeap() : new BufferBudget(bufferLimit);
     }
 
-    /** Has other nodes send to this address, which a one-to-one NAT translates to the data path's own. They see it as the sender. */
+    /**
+     * Sets the data-path address to advertise to other nodes, for a node behind a one-to-one NAT. Other nodes send to
+     * this address and see it as the source address.
+     */
     public NodeOptions advertise(String address) {
         IpAddress parsed = IpAddress.parse(address);
         InetAddress host = parsed.toInetAddress();
         if (host.isAnyLocalAddress() || host.isMulticastAddress()) {
-            throw new IllegalArgumentException(
-                    "the data path cannot be reached at " + parsed + ": give the address of one host to advertise");
+            throw new IllegalArgumentException("cannot advertise " + parsed
+                    + " as the data-path address: expected the unicast address of one host");
         }
         return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit);
     }
 
-    /** The rules of a node's gateways, with the ports closed by which it talks to other nodes. */
+    /** Returns the gateway rules with the node's data-path and gossip ports blocked. */
     GatewayRules gatewayOf(NodeConfig config) {
         GatewayRules rules = gateway.closePort(config.port());
         GossipConfig gossip = config.gossip();
@@ -90,11 +96,12 @@ public final class NodeOptions {
     }
 
     /**
-     * Where other nodes reach a node's data path: at the address to advertise; without one at that of its gossip, if both listen on the same address of this
-     * host, as they are behind the same NAT then; else where it listens.
+     * Returns the address at which other nodes reach a node's data path. This is the advertised address if one is set.
+     * Otherwise it is the address that gossip advertises, if gossip and the data path listen on the same address and
+     * are therefore behind the same NAT. Otherwise it is the data-path address.
      *
-     * @return null if the data path has no address
-     * @throws IllegalArgumentException if one is IPv4 and the other IPv6
+     * @return the address, or null if the configuration has no data-path address
+     * @throws IllegalArgumentException if the data-path address and the advertised address have different IP versions
      */
     public @Nullable IpAddress reachedAt(NodeConfig config) {
         IpAddress dataPath = config.dataPath();
@@ -106,7 +113,7 @@ public final class NodeOptions {
         }
         if (dataPath.isIpv4() != advertise.isIpv4()) {
             throw new IllegalArgumentException("node \"" + config.name() + "\": the data path is on " + dataPath
-                    + " and advertised as " + advertise + ": give two IPv4 or two IPv6 addresses");
+                    + " but is advertised as " + advertise + ": both addresses must have the same IP version");
         }
         return advertise;
     }
@@ -116,7 +123,7 @@ public final class NodeOptions {
             return dataPath;
         }
         InetAddress listens = gossip.listen().address().getAddress();
-        InetAddress advertised = gossip.advertise().address().getAddress(); // both null for names of hosts
+        InetAddress advertised = gossip.advertise().address().getAddress(); // both are null for host names
         return advertised != null
                         && dataPath.toInetAddress().equals(listens)
                         && IpAddress.of(advertised).isIpv4() == dataPath.isIpv4()

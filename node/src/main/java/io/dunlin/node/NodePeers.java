@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The other nodes of a node's cluster: {@link OverlayNode#peers}. Any thread. */
+/** The other nodes of the cluster, as returned by {@link OverlayNode#peers}. Thread-safe. */
 public final class NodePeers {
     private final NodeContext node;
 
@@ -17,7 +17,10 @@ public final class NodePeers {
         this.node = node;
     }
 
-    /** All that are known, by name; without those that left. None if the node does not gossip. */
+    /**
+     * Returns all known nodes that have not left the cluster, sorted by name. The list is empty if gossip is not
+     * configured.
+     */
     public List<PeerStatus> all() {
         Map<String, Member.State> states = states();
         Map<String, PeerPath> paths = node.prober().paths();
@@ -32,16 +35,16 @@ public final class NodePeers {
         }
     }
 
-    /** The one of that name. */
+    /** Returns the node with the given name, if it is known. */
     public Optional<PeerStatus> find(String name) {
         return all().stream().filter(peer -> peer.name().equals(name)).findAny();
     }
 
     /**
-     * Waits until a node is there and alive.
+     * Waits until the given node is known and alive.
      *
-     * @return the node; empty if it did not come in time
-     * @throws IllegalStateException if the node does not gossip: it would wait for nothing
+     * @return the node, or empty if the timeout elapsed
+     * @throws IllegalStateException if gossip is not configured, so that no node could ever appear
      */
     public Optional<PeerStatus> await(String name, Duration timeout) throws InterruptedException {
         node.requireCluster();
@@ -52,7 +55,10 @@ public final class NodePeers {
                 timeout);
     }
 
-    /** Costs next to nothing, unlike {@link #find}: a waiter asks it after each change, under the node's lock. */
+    /**
+     * Returns whether the node is alive. Much cheaper than {@link #find}, because a waiter calls it under the node's
+     * lock after each change.
+     */
     private boolean isThere(String name) {
         ClusterMember member = node.member();
         return member != null && member.isWell(name) && node.peers().vtepOf(name) != null;
@@ -69,7 +75,9 @@ public final class NodePeers {
         return member == null ? Map.of() : member.states();
     }
 
-    /** @param state null if gossip has forgotten it, and its rows go in a moment */
+    /**
+     * @param state the member's state, or null if gossip has dropped the member and its rows are about to be removed
+     */
     private static PeerStatus.State state(Member.@Nullable State state) {
         return switch (state) {
             case ALIVE -> PeerStatus.State.ALIVE;

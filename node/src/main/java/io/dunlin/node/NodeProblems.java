@@ -13,10 +13,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The problems that a node can see by itself, with or without managers.
+ * The problems that a node can detect locally, with or without managers.
  *
- * @param isRemoved tells whether a swarm has removed a node. Gossip remembers such a node as failed for an hour
- * @param wallClock milliseconds since 1970
+ * @param isRemoved tests whether a node has been removed from the swarm. Gossip remembers such a node as failed for an
+ *     hour
+ * @param wallClock the current time in milliseconds since the epoch
  */
 record NodeProblems(
         OverlayNode node, ErrorLog errors, BufferBudget buffers, Predicate<String> isRemoved, LongSupplier wallClock)

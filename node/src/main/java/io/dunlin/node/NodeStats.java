@@ -5,10 +5,11 @@ import io.dunlin.vxlan.packet.DropReason;
 import java.util.Map;
 
 /**
- * What a node has done since it started. A snapshot; counts of one moment may be a batch apart from each other.
+ * A snapshot of a node's counters since it started. The counters are not read atomically, and may differ from each
+ * other by one batch.
  *
- * @param counters packets and bytes by stage, each counter present, in the order of a packet's way
- * @param drops dropped packets by reason; reasons that did not occur are absent
- * @param errors failures of devices and sockets that ended them, one line each, with how often it happened
+ * @param counters the packets and bytes per stage; every counter is present, in pipeline order
+ * @param drops the dropped packets by reason; reasons that did not occur are absent
+ * @param errors the errors that stopped a device or socket, as one-line descriptions with their number of occurrences
  */
 public record NodeStats(Map<Counter, Long> counters, Map<DropReason, Long> drops, Map<String, Long> errors) {}

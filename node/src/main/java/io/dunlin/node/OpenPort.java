@@ -4,21 +4,27 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** A published port that this host has, until it is closed. Any thread. */
+/** A published port that is open on this host. Thread-safe. */
 public interface OpenPort extends AutoCloseable {
-    /** The service that it leads to. */
+    /** Returns the name of the service that the port forwards to. */
     String service();
 
-    /** As it was asked for. */
+    /** Returns the port as it was requested. */
     PublishedPort port();
 
-    /** The port's numbers on this host: one, but for a port in mode {@code host} whose numbers the system chooses, which has one for each backend here. */
+    /**
+     * Returns the port numbers bound on this host. There is normally one, but a port in {@code host} mode with
+     * ephemeral numbers has one for each local backend.
+     */
     List<Integer> numbers();
 
-    /** Why it has to be opened anew, such as another program that has taken the port meanwhile; empty: it has not. */
+    /**
+     * Returns the error that requires the port to be reopened, for example that another process has bound it, or empty
+     * if the port works.
+     */
     Optional<String> trouble();
 
-    /** Listens no more, and resets the connections that came in by it. */
+    /** Stops listening and resets the connections that were accepted on this port. */
     @Override
     void close() throws IOException;
 }

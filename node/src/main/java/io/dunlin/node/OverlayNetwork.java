@@ -30,8 +30,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An overlay network on one node: its endpoints here, and those it knows behind other VTEPs. All methods may be called from any thread;
- * they are short but for {@link #attach} and {@link #service}, which wait for addresses, and the former for the operating system. {@link #close} detaches all endpoints.
+ * An overlay network on one node, with its local endpoints and the known endpoints behind other VTEPs. {@link #close}
+ * detaches all endpoints.
+ *
+ * <p>Thread-safe. Methods return quickly, except that {@link #attach} and {@link #service} wait for address allocation,
+ * and {@code attach} also waits for the operating system.
  */
 public final class OverlayNetwork implements AutoCloseable {
     private final NodeContext node;
@@ -45,20 +48,20 @@ public final class OverlayNetwork implements AutoCloseable {
     private final NetworkOutside outside;
     private final NetworkPorts ports;
 
-    // all under the node's lock
+    // Guarded by the node's lock.
     private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
     private final Map<String, RemoteEndpoint> remotes = new LinkedHashMap<>();
     private final Map<IpAddress, String> owners = new HashMap<>();
     private final Set<String> attaching = new HashSet<>();
 
-    /** Of endpoints that are detached. */
+    /** The accumulated traffic of detached endpoints. */
     private Traffic formerTraffic = Traffic.NONE;
 
     private boolean closed;
 
     /**
-     * @param siblings all networks of the node, which this one leaves when it is closed
-     * @param spec that lacks nothing
+     * @param siblings all networks of the node; this network removes itself when it is closed
+     * @param spec the complete specification, with VNI and subnets
      */
     OverlayNetwork(NodeContext node, NodeNetworks siblings, NetworkSpec spec, int mtu) {
         this.node = node;
@@ -73,7 +76,7 @@ public final class OverlayNetwork implements AutoCloseable {
         this.ports = new NetworkPorts(node, this);
     }
 
-    /** With the VNI and subnets that it has. */
+    /** Returns the specification, including the allocated VNI and subnets. */
     public NetworkSpec spec() {
         return spec;
     }
@@ -82,26 +85,29 @@ public final class OverlayNetwork implements AutoCloseable {
         return vni;
     }
 
-    /** The largest inner IP packet, in bytes. */
+    /** Returns the size of the largest inner IP packet, in bytes. */
     public int mtu() {
         return mtu;
     }
 
-    /** Endpoints on this node, in the order they were attached. */
+    /** Returns the endpoints on this node, in the order in which they were attached. */
     public List<Endpoint> endpoints() {
         synchronized (node.lock()) {
             return List.copyOf(endpoints.values());
         }
     }
 
-    /** What the workloads of this node have sent and received in this network since the node joined it, those that are gone included. */
+    /**
+     * Returns the traffic of this node's workloads in this network since the node joined it, including that of detached
+     * endpoints.
+     */
     public Traffic traffic() {
         synchronized (node.lock()) {
             return endpoints.values().stream().map(Endpoint::traffic).reduce(formerTraffic, Traffic::plus);
         }
     }
 
-    /** Endpoints known behind other VTEPs. */
+    /** Returns the statically configured endpoints behind other VTEPs. */
     public List<RemoteEndpoint> remotes() {
         synchronized (node.lock()) {
             return List.copyOf(remotes.values());
@@ -109,28 +115,31 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Attaches an endpoint: creates its device, configures it, and forwards to it from the moment this returns. Where it has no address, waits for
-     * the network's owner to grant it one of each subnet.
+     * Attaches an endpoint by creating and configuring its device. Packets are forwarded to it once this method
+     * returns. If the specification has no address, waits for the network's owner to allocate one from each subnet.
      *
-     * @throws IllegalArgumentException if an address is not of this network, or the node cannot make such a device
-     * @throws IllegalStateException if the name or an address is taken, no address is free, or the network is closed
-     * @throws IOException if the operating system refuses, or the network's owner does not answer; nothing is left behind then
+     * @throws IllegalArgumentException if an address is not in this network, or the node cannot create this kind of
+     *     device
+     * @throws IllegalStateException if the name or an address is in use, no address is free, or the network is closed
+     * @throws IOException if a system call fails or the network's owner does not respond; all partial changes are
+     *     undone
      */
     public Endpoint attach(EndpointSpec endpoint) throws IOException {
         return attach(endpoint, EndpointOptions.DEFAULT);
     }
 
     /**
-     * The same with what an endpoint can have beside its specification.
+     * Attaches an endpoint with additional options.
      *
-     * @throws IllegalArgumentException as {@link #attach(EndpointSpec)}, and if the endpoint cannot have a gateway that it asks for
+     * @throws IllegalArgumentException as for {@link #attach(EndpointSpec)}, or if the endpoint cannot have the
+     *     requested gateway
      */
     public Endpoint attach(EndpointSpec endpoint, EndpointOptions options) throws IOException {
         synchronized (node.lock()) {
             requireFree(endpoint.name(), endpoint.addresses());
             if (!attaching.add(endpoint.name())) {
                 throw new IllegalStateException("network \"" + spec.name() + "\": endpoint \"" + endpoint.name()
-                        + "\" is being attached already");
+                        + "\" is already being attached");
             }
         }
         try {
@@ -154,8 +163,9 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Keeps the addresses of an endpoint that is to be attached later from others, until it is, or until {@link #unreserve}: those that it asks for, or
-     * in a swarm those that it had. Does not wait. Does nothing if the endpoint is attached.
+     * Reserves the addresses of an endpoint that will be attached later, until it is attached or {@link #unreserve} is
+     * called. These are the addresses in the specification or, in a swarm, the addresses that the endpoint had before.
+     * Does not block, and does nothing if the endpoint is attached.
      */
     public void reserve(EndpointSpec endpoint) {
         synchronized (node.lock()) {
@@ -170,7 +180,7 @@ public final class OverlayNetwork implements AutoCloseable {
         }
     }
 
-    /** Frees the addresses of an endpoint that is not to come after all. */
+    /** Releases the addresses reserved for an endpoint that will not be attached. */
     public void unreserve(String endpoint) {
         synchronized (node.lock()) {
             if (!endpoints.containsKey(endpoint)) {
@@ -180,13 +190,14 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Reserves addresses for an endpoint whose name is not known yet, until {@link #returnAddresses}. It is attached with {@link EndpointOptions#reservation}. Who asks again under the
-     * same name gets the same. Waits for the network's owner to grant them.
+     * Reserves addresses for an endpoint whose name is not yet known, until {@link #returnAddresses} is called. Attach
+     * the endpoint with {@link EndpointOptions#reservation}. Repeating the call with the same name returns the same
+     * addresses. Waits for the network's owner to allocate them.
      *
-     * @param reservation a name that no endpoint and no other reservation of this node has
-     * @param wanted empty: one of each subnet
-     * @throws IllegalStateException if an address is another endpoint's, none is free, or the network is closed
-     * @throws IOException if the network's owner does not answer
+     * @param reservation a name that no endpoint or other reservation on this node has
+     * @param wanted the addresses to reserve, or an empty list for one from each subnet
+     * @throws IllegalStateException if another endpoint uses an address, no address is free, or the network is closed
+     * @throws IOException if the network's owner does not respond
      */
     public List<IpAddress> reserveAddresses(String reservation, List<IpAddress> wanted) throws IOException {
         synchronized (node.lock()) {
@@ -201,7 +212,7 @@ public final class OverlayNetwork implements AutoCloseable {
         return node.addresses().attach(spec.name(), reservation, wanted);
     }
 
-    /** Frees what {@link #reserveAddresses} reserved. Does nothing if there is no such reservation. */
+    /** Releases the addresses reserved by {@link #reserveAddresses}. Does nothing if there is no such reservation. */
     public void returnAddresses(String reservation) {
         synchronized (node.lock()) {
             if (!closed) {
@@ -221,7 +232,7 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     private Endpoint attachRouted(EndpointSpec endpoint, EndpointOptions options) throws IOException {
-        // Not under the lock: the system takes its time, and endpoints need not wait for each other.
+        // Create the device outside the lock: system calls are slow, and endpoints need not wait for each other.
         PacketDevice device = node.devices().open(spec, endpoint, options, mtu);
         try {
             return attachWith(endpoint, options, device);
@@ -262,7 +273,7 @@ public final class OverlayNetwork implements AutoCloseable {
         });
     }
 
-    /** These addresses are an endpoint's from now on, before whatever gossip says of them. */
+    /** Assigns addresses to an endpoint. The assignment takes precedence over gossiped claims. */
     private void take(String owner, List<IpAddress> addresses, Function<IpAddress, Route> route) {
         for (IpAddress address : addresses) {
             owners.put(address, owner);
@@ -272,20 +283,22 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Makes an endpoint behind another VTEP known.
+     * Adds a static entry for an endpoint behind another VTEP.
      *
-     * @throws IllegalArgumentException if an address is not of this network, or the VTEP is missing or of another IP version than ours
-     * @throws IllegalStateException if the name or an address is taken, or the network is closed
+     * @throws IllegalArgumentException if an address is not in this network, or the VTEP is missing or has a different
+     *     IP version than this node's data path
+     * @throws IllegalStateException if the name or an address is in use, or the network is closed
      */
     public RemoteEndpoint remote(RemoteSpec remote) {
         return remotes(List.of(remote)).getFirst();
     }
 
     /**
-     * Makes endpoints behind other VTEPs known, as one change of the data path. If one is refused, none is known.
+     * Adds static entries for endpoints behind other VTEPs in one atomic update of the data path. If one is rejected,
+     * none is added.
      *
-     * @throws IllegalArgumentException as {@link #remote}
-     * @throws IllegalStateException as {@link #remote}
+     * @throws IllegalArgumentException as for {@link #remote}
+     * @throws IllegalStateException as for {@link #remote}
      */
     public List<RemoteEndpoint> remotes(List<RemoteSpec> specs) {
         var known = new ArrayList<RemoteEndpoint>(specs.size());
@@ -302,12 +315,12 @@ public final class OverlayNetwork implements AutoCloseable {
         });
     }
 
-    /** Inside a {@linkplain NodeContext#change change}. */
+    /** Adds one static remote endpoint. Must be called inside a {@linkplain NodeContext#change change}. */
     private RemoteEndpoint learn(RemoteSpec remote) {
         IpAddress vtep = requireVtep(remote);
         if (remote.addresses().isEmpty()) {
             throw new IllegalArgumentException(
-                    "endpoint \"" + remote.name() + "\" has no address: give one out of " + spec.subnets());
+                    "endpoint \"" + remote.name() + "\" has no address: specify one in " + spec.subnets());
         }
         requireFree(remote.name(), remote.addresses());
         var known = new RemoteEndpoint(this, remote);
@@ -319,7 +332,7 @@ public final class OverlayNetwork implements AutoCloseable {
         return known;
     }
 
-    /** For names alone. */
+    /** Returns a record for the remote endpoint that is used only for DNS. */
     private EndpointRecord recordOf(RemoteSpec remote) {
         List<IpAddress> some =
                 remote.addresses().stream().limit(EndpointRecord.MAX_ADDRESSES).toList();
@@ -327,34 +340,34 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Offers a service: of the cluster, if it has one of that name; else a new one, whose virtual IPs come from the network's owner unless they are given.
-     * Waits for that up to some seconds.
+     * Creates a service, or joins the cluster's existing service with the same name. Unless the specification has
+     * virtual IPs, the network's owner allocates them, which may block for a few seconds.
      *
-     * @throws IllegalArgumentException if a virtual IP cannot be one of this network's
-     * @throws IllegalStateException if this node offers it already, the cluster's service of that name is not what is asked for, a virtual IP is
-     *     taken or none is free, or the network is closed
-     * @throws IOException if the network's owner does not answer; nothing is left behind then
+     * @throws IllegalArgumentException if a virtual IP is not valid in this network
+     * @throws IllegalStateException if this node already announces the service, the existing service differs from the
+     *     specification, a virtual IP is in use, no address is free, or the network is closed
+     * @throws IOException if the network's owner does not respond; all partial changes are undone
      */
     public OverlayService service(ServiceSpec service) throws IOException {
         return services.add(service);
     }
 
-    /** What there is of services: those that are known, and who stands behind them. */
+    /** Returns the network's known services and their backends. */
     public NetworkServices services() {
         return services;
     }
 
-    /** This host's ports that lead to services from outside the overlay. */
+    /** Returns this host's published ports, which forward external traffic to services of this network. */
     public NetworkPorts ports() {
         return ports;
     }
 
-    /** Endpoints of other nodes in this network, and waiting for them. */
+    /** Returns a view for listing and awaiting the endpoints of other nodes in this network. */
     public NetworkPeers peers() {
         return new NetworkPeers(node, this);
     }
 
-    /** Null if there is none here. Under the node's lock. */
+    /** Returns the local endpoint with the given name, or null. The caller must hold the node's lock. */
     @Nullable
     Endpoint endpoint(String name) {
         return endpoints.get(name);
@@ -373,10 +386,10 @@ public final class OverlayNetwork implements AutoCloseable {
             }
             node.names().detached(vni, endpoint.spec());
             node.services().detached(node.name(), name, endpoint.record());
-            node.services().renew(); // before its routes go: no new flow is to go where there is none
+            node.services().renew(); // before the routes are removed, so that no new flow picks an unroutable backend
             release(endpoint.spec().addresses());
             node.clients().left(vni, endpoint.device(), endpoint.spec().addresses());
-            node.publishRoutes(); // before the device goes, which workers reach by them
+            node.publishRoutes(); // before the device is released, because workers reach it through these routes
             try {
                 outside.dismiss(endpoint.spec());
             } finally {
@@ -409,7 +422,7 @@ public final class OverlayNetwork implements AutoCloseable {
         });
     }
 
-    /** If another node's endpoint claims one of these addresses, that gets it. */
+    /** Releases addresses. An endpoint of another node that claims one of them takes it over. */
     private void release(List<IpAddress> addresses) {
         for (IpAddress address : addresses) {
             owners.remove(address);
@@ -422,20 +435,20 @@ public final class OverlayNetwork implements AutoCloseable {
         IpAddress vtep = remote.vtep();
         if (vtep == null) {
             throw new IllegalArgumentException(
-                    "endpoint \"" + remote.name() + "\" has no VTEP: give the underlay address it lives behind");
+                    "endpoint \"" + remote.name() + "\" has no VTEP: specify the underlay address of its VTEP");
         }
         if (vtep.toInetAddress().isMulticastAddress() || vtep.toInetAddress().isAnyLocalAddress()) {
             throw new IllegalArgumentException(
-                    "endpoint \"" + remote.name() + "\": VTEP " + vtep + " is not the address of one host");
+                    "endpoint \"" + remote.name() + "\": VTEP " + vtep + " is not a unicast address");
         }
         IpAddress own = node.dataPath();
         if (vtep.equals(own)) {
             throw new IllegalArgumentException("endpoint \"" + remote.name() + "\": VTEP " + vtep
-                    + " is this node's own: attach the endpoint instead");
+                    + " is this node's own address: attach the endpoint instead");
         }
         if (vtep.isIpv4() != own.isIpv4()) {
             throw new IllegalArgumentException("endpoint \"" + remote.name() + "\": VTEP " + vtep
-                    + " and the node's data-path address " + own + " are of different IP versions");
+                    + " and the node's data-path address " + own + " have different IP versions");
         }
         return vtep;
     }
@@ -449,7 +462,7 @@ public final class OverlayNetwork implements AutoCloseable {
     private void requireFree(String name, List<IpAddress> addresses) {
         requireOpen();
         if (endpoints.containsKey(name) || remotes.containsKey(name)) {
-            throw new IllegalStateException("network \"" + spec.name() + "\" has an endpoint \"" + name + "\" already");
+            throw new IllegalStateException("network \"" + spec.name() + "\" already has an endpoint \"" + name + "\"");
         }
         for (IpAddress address : addresses) {
             String whose = "endpoint \"" + name + "\"";
@@ -467,7 +480,7 @@ public final class OverlayNetwork implements AutoCloseable {
         }
     }
 
-    /** Whether an endpoint has the address, here or behind another VTEP. Under the node's lock. */
+    /** Returns whether a local or remote endpoint uses the address. The caller must hold the node's lock. */
     boolean isTaken(IpAddress address) {
         return owners.containsKey(address) || node.peers().isClaimed(vni, address);
     }
@@ -480,17 +493,20 @@ public final class OverlayNetwork implements AutoCloseable {
         return siblings.sockets();
     }
 
-    /** What its addresses are for. */
+    /** Returns the layout of the network's subnets. */
     SubnetPlan plan() {
         return plan;
     }
 
-    /** What its names are answered like. */
+    /** Returns the network's DNS zone settings. */
     ZoneSpec zone() {
         return zone;
     }
 
-    /** For gossip: which addresses are an endpoint's to have, and which one here has, or one made known by hand. Under the node's lock. */
+    /**
+     * Returns the view with which gossiped claims are validated: which addresses are assignable, and which belong to a
+     * local or static endpoint. The caller must hold the node's lock.
+     */
     GossipedPeers.Addresses addresses() {
         return new GossipedPeers.Addresses() {
             @Override
@@ -505,16 +521,19 @@ public final class OverlayNetwork implements AutoCloseable {
         };
     }
 
-    /** Closes a network that has no endpoint yet. */
+    /** Closes a network that has no endpoints yet. */
     void abandon() {
         try {
             closeWithoutDraining();
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // only devices fail so
+            throw new UncheckedIOException(e); // only closing a device can throw this
         }
     }
 
-    /** Detaches all endpoints, the last one first, and forgets the network. Their sockets are drained as by {@link Endpoint#close}, with one timeout for all. Idempotent. */
+    /**
+     * Detaches all endpoints in reverse order and removes the network from the node. Their sockets are drained as by
+     * {@link Endpoint#close}, with one timeout for all. Idempotent.
+     */
     @Override
     public void close() throws IOException {
         sockets().shutDown(endpoints());
@@ -540,7 +559,7 @@ public final class OverlayNetwork implements AutoCloseable {
             node.names().closed(vni);
             node.gateway().closed(vni);
             node.services().closed(vni);
-            node.publishRoutes(); // what has changed so far, while the network is known
+            node.publishRoutes(); // publish pending changes while the network is still known
             node.route(node.peers().closed(vni));
             node.route(plan::removeRoutes);
             siblings.forget(this);

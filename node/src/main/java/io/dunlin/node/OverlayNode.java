@@ -25,8 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of overlay networks, to embed:
- *
+ * An embeddable overlay network node.
  * <pre>{@code
  * try (var node = OverlayNode.start(NodeConfig.named("node-01").dataPath("192.168.39.1"))) {
  *     var net = node.network(NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24"));
@@ -35,17 +34,20 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>One or several worker threads run {@code OutboundPath} and {@code InboundPath}; everything else runs on the caller's thread. All methods may
- * be called from any thread. Several nodes live in one JVM side by side, each with a data-path address or port of its own. {@link #close}
- * ends all it started, in reverse order.
+ * <p>One or more worker threads run the data path ({@code OutboundPath} and {@code InboundPath}); API calls run on the
+ * caller's thread. This class is thread-safe. Several nodes can run in one JVM if each has its own data-path address or
+ * port. {@link #close} stops everything that the node started, in reverse order.
  */
 public final class OverlayNode implements AutoCloseable {
     private static final int LARGEST_PACKET = 65_535;
 
-    /** Packets after which traffic warms the data path up by itself: more than neighbours' questions and the like. */
+    /**
+     * The packet count above which real traffic is assumed to warm up the data path. It exceeds background traffic such
+     * as neighbor discovery.
+     */
     private static final int BUSY_PACKETS = 1000;
 
-    /** Keys need it, and whatever nobody is to guess. */
+    /** The source of randomness for keys and other values that must be unpredictable. */
     private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
 
     private final NodeContext context;
@@ -53,7 +55,7 @@ public final class OverlayNode implements AutoCloseable {
     private final HealthChecks health;
     private final NodeHealth report = new NodeHealth();
 
-    /** Under the lock. */
+    /** Guarded by the node's lock. */
     private final NodeNetworks networks;
 
     private final NodeCluster cluster;
@@ -64,40 +66,41 @@ public final class OverlayNode implements AutoCloseable {
      * Starts a node.
      *
      * @throws IllegalArgumentException if the configuration has no data-path address
-     * @throws IOException if the address is not this host's, the port is in use, or the operating system refuses otherwise
+     * @throws IOException if the address does not belong to this host, the port is in use, or another system call fails
      */
     public static OverlayNode start(NodeConfig config) throws IOException {
         return start(config, NodeOptions.DEFAULT);
     }
 
     /**
-     * The same with more than a {@link NodeConfig} can say.
+     * Starts a node with additional options.
      *
-     * @throws IllegalArgumentException if the configuration has no data-path address, or one that does not go with the options
-     * @throws IOException if the address is not this host's, the port is in use, or the operating system refuses otherwise
+     * @throws IllegalArgumentException if the data-path address is missing or incompatible with the options
+     * @throws IOException if the address does not belong to this host, the port is in use, or another system call fails
      */
     public static OverlayNode start(NodeConfig config, NodeOptions options) throws IOException {
         return start(config, options, null, Platform.choose(config), System::nanoTime);
     }
 
     /**
-     * The same for a node that belongs to a swarm. Only {@code io.dunlin.swarm} has what this takes: begin there.
+     * Starts a node that belongs to a swarm. Only the module {@code io.dunlin.swarm} can supply the managers, so
+     * applications should use its API instead.
      *
-     * @throws IllegalArgumentException as {@link #start(NodeConfig, NodeOptions)}
+     * @throws IllegalArgumentException as for {@link #start(NodeConfig, NodeOptions)}
      */
     @SuppressWarnings("exports")
     public static OverlayNode start(NodeConfig config, NodeOptions options, Managers managers) throws IOException {
         return start(config, options, managers, Platform.choose(config), System::nanoTime);
     }
 
-    /** The same on a given platform, for nodes in memory. */
+    /** Starts a swarm node on the given platform, such as the in-memory one. */
     @SuppressWarnings("exports")
     public static OverlayNode start(NodeConfig config, NodeOptions options, Managers managers, Platform platform)
             throws IOException {
         return start(config, options, managers, platform, System::nanoTime);
     }
 
-    /** The same on a given platform, with a given clock: for tests. */
+    /** Starts a node with the given platform and clock, for tests. */
     static OverlayNode start(NodeConfig config, Platform platform, LongSupplier nanoClock) throws IOException {
         return start(config, NodeOptions.DEFAULT, null, platform, nanoClock);
     }
@@ -112,12 +115,12 @@ public final class OverlayNode implements AutoCloseable {
         IpAddress dataPath = config.dataPath();
         IpAddress reachedAt = options.reachedAt(config);
         if (dataPath == null || reachedAt == null) {
-            throw new IllegalArgumentException(
-                    "node \"" + config.name() + "\" has no data-path address: give the one other nodes reach it by");
+            throw new IllegalArgumentException("node \"" + config.name()
+                    + "\" has no data-path address: specify the address at which other nodes reach it");
         }
         int mtu = config.underlayMtu() != 0
                 ? config.underlayMtu()
-                : Math.min(platform.underlayMtu(dataPath), LARGEST_PACKET); // a loopback interface says 65,536
+                : Math.min(platform.underlayMtu(dataPath), LARGEST_PACKET); // a loopback interface reports 65,536
         return new OverlayNode(config, dataPath, reachedAt, options, mtu, managers, platform, nanoClock);
     }
 
@@ -164,11 +167,12 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Exercises the data path on the calling thread until the JVM has compiled it, so that traffic need not: otherwise its first seconds
-     * pass at a fraction of the speed. Takes four to six seconds of CPU time, the compiler's included, and ends early when the node has
-     * traffic or is closed. Packets pass meanwhile. Of use once in a JVM, to nodes on Linux.
+     * Exercises the data path on the calling thread until the JIT compiler has compiled it. Without a warm-up, the
+     * first seconds of traffic run at a fraction of full speed. This takes four to six seconds of CPU time, including
+     * compilation, and stops early if the node receives traffic or is closed. Packets are forwarded in the meantime. It
+     * is useful once per JVM, and only on Linux.
      *
-     * @return whether it did all it was to do
+     * @return whether the warm-up ran to completion
      */
     public boolean warmUp() throws IOException {
         Platform.Loop loop = context.platform().openLoop(dataPath(), config().offloads());
@@ -185,9 +189,10 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * The same for what clients of {@linkplain NetworkPorts published ports} go through. Takes some two seconds of CPU time.
+     * Warms up the code that serves {@linkplain NetworkPorts published ports}, as {@link #warmUp} does for the data
+     * path. This takes about two seconds of CPU time.
      *
-     * @return whether it did all it was to do
+     * @return whether the warm-up ran to completion
      */
     public boolean warmUpPorts() throws IOException {
         return context.dataPaths().inside(() -> {
@@ -209,39 +214,43 @@ public final class OverlayNode implements AutoCloseable {
         return context.name();
     }
 
-    /** The node's own address on the underlay. */
+    /** Returns the node's own address on the underlay. */
     public IpAddress dataPath() {
         return context.dataPath();
     }
 
-    /** The largest IP packet of the underlay, in bytes. */
+    /** Returns the MTU of the underlay, in bytes. */
     public int underlayMtu() {
         return context.underlayMtu();
     }
 
-    /** Which kind of socket carries the data path, what the kernel lacks for it, and why it is not a better one, for people. */
+    /**
+     * Returns a human-readable description of the data-path socket: its implementation, any missing kernel features,
+     * and the reason for a fallback.
+     */
     public String socketKind() {
         return context.dataPaths().socketKind();
     }
 
     /**
-     * Makes the node part of a network: of the cluster's of that name, if there is one; else of a new one, whose VNI and subnet come from the pools
-     * unless they are given. Waits for that up to some seconds, where the network lacks one or the other.
+     * Attaches the node to the cluster's network with the given name, or creates the network if it does not exist. A
+     * VNI or subnet that is not specified is allocated from the pools, which may block for a few seconds.
      *
-     * @throws IllegalArgumentException if its MTU does not fit the underlay's, or it is encrypted and this machine does not have the engine that
-     *     the node is to use
-     * @throws IllegalStateException if the name or the VNI is taken, the cluster's network of that name is not what is asked for, the pools are
-     *     exhausted, or the node is closed
+     * @throws IllegalArgumentException if the MTU is too large for the underlay, or the network is encrypted and the
+     *     configured engine is not available on this machine
+     * @throws IllegalStateException if the name or VNI is in use, the existing network differs from the specification,
+     *     the pools are exhausted, or the node is closed
      */
     public OverlayNetwork network(NetworkSpec spec) {
         return networks(List.of(spec)).getFirst();
     }
 
     /**
-     * Makes the node part of several networks, in this order. That takes no longer than one. If one fails, the node takes part in none of them.
+     * Attaches the node to several networks in the given order, in about the time needed for one. If one fails, the
+     * node is attached to none of them.
      *
-     * @throws IllegalArgumentException as {@link #network}
-     * @throws IllegalStateException as {@link #network}
+     * @throws IllegalArgumentException as for {@link #network}
+     * @throws IllegalStateException as for {@link #network}
      */
     public List<OverlayNetwork> networks(List<NetworkSpec> specs) {
         synchronized (context.lock()) {
@@ -249,7 +258,7 @@ public final class OverlayNode implements AutoCloseable {
             specs.forEach(networks::requireNew);
         }
         AddressAuthority authority = context.addresses();
-        List<NetworkSpec> whole = authority.open(specs); // not under the lock: it may wait
+        List<NetworkSpec> whole = authority.open(specs); // outside the lock, because it may block
         var made = new ArrayList<OverlayNetwork>();
         try {
             return context.change(() -> {
@@ -268,11 +277,12 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Says by which security associations packets of encrypted networks are sealed and opened from now on: by these, and by those that the nodes
-     * of an encrypted cluster agree on, which stand back where both are for one VTEP. When it returns, all workers do so, and hold no key of
-     * others any more; the caller may wipe those. Without either, nothing of an encrypted network passes.
+     * Sets the static security associations for encrypted networks. They are used in addition to those derived from the
+     * keys of an encrypted cluster, and take precedence for the same VTEP. When this method returns, all workers use
+     * the new associations and hold no keys of the previous ones, which the caller may then wipe. Without any
+     * association, all traffic of an encrypted network is dropped.
      *
-     * @throws IllegalArgumentException if this machine does not have the engine that the node is to use
+     * @throws IllegalArgumentException if the configured engine is not available on this machine
      * @throws IllegalStateException if the node is closed
      */
     public void associate(SecurityAssociations associations) throws IOException {
@@ -282,7 +292,10 @@ public final class OverlayNode implements AutoCloseable {
         }
     }
 
-    /** The same for those that follow from the cluster's keys; nothing once the node is closed, when those are wiped. */
+    /**
+     * Sets the associations derived from the cluster's keys. Does nothing once the node is closed, because the keys are
+     * then wiped.
+     */
     private void derive(SecurityAssociations associations) throws IOException {
         synchronized (context.lock()) {
             if (!closed) {
@@ -292,42 +305,43 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * The security associations in use, <em>with their keys</em>, as lines of Wireshark's table of ESP: for a person who is to read the node's packets
-     * along, and for nobody else. With keys that turn, those of one moment: ask before a turn and after it.
+     * Returns the security associations in use, <em>including their secret keys</em>, as rows of Wireshark's ESP SA
+     * table. Give them only to someone who is authorized to decrypt the node's traffic. The result is a snapshot: to
+     * cover a key rotation, call this method before and after it.
      *
      * @throws IllegalStateException if the node is closed
      */
     public List<String> revealAssociations() {
-        synchronized (context.lock()) { // so that no key is wiped meanwhile
+        synchronized (context.lock()) { // prevents keys from being wiped concurrently
             requireOpen();
             return networks.encryption().reveal(dataPath());
         }
     }
 
     /**
-     * Turns the keys of the cluster's encrypted networks as soon as may be, without waiting until it is due.
+     * Rotates the keys of the cluster's encrypted networks as soon as possible, without waiting for the rotation
+     * interval.
      *
-     * @throws IllegalStateException if the node's keys are not those of a cluster that gossips encrypted
+     * @throws IllegalStateException if the node does not use encrypted gossip
      */
     public void rotateKeys() {
         cluster.keys()
-                .orElseThrow(
-                        () -> new IllegalStateException(
-                                "node \"" + name()
-                                        + "\" has no keys that turn: they are those of a cluster that gossips encrypted (GossipConfig.encrypted)"))
+                .orElseThrow(() -> new IllegalStateException("node \"" + name()
+                        + "\" has no keys to rotate: key rotation requires encrypted gossip (GossipConfig.encrypted)"))
                 .rotate();
     }
 
-    /** Where the keys of the cluster's encrypted networks stand; empty without a cluster that gossips encrypted. */
+    /** Returns the key rotation state, or empty if the node does not use encrypted gossip. */
     public Optional<KeysStatus> keys() {
         return cluster.keys().map(ClusterKeys::status);
     }
 
     /**
-     * What this node waits for before packets pass and names resolve between it and the nodes that are there: to hear of its cluster, and keys where a
-     * network is encrypted. Endpoints can be attached meanwhile. Mostly empty a second after the start; a node that is alone waits for nobody.
+     * Returns what this node still needs before it can exchange packets with the live nodes and resolve their names:
+     * the cluster state and, for encrypted networks, the keys. Endpoints can be attached in the meantime. The list is
+     * usually empty a second after startup, and a standalone node waits for nothing.
      *
-     * @return a short text for each thing, for people
+     * @return a short human-readable description of each missing item
      */
     public List<String> waitsFor() {
         return cluster.waitsFor(this::isEncrypting);
@@ -339,7 +353,7 @@ public final class OverlayNode implements AutoCloseable {
         }
     }
 
-    /** The networks it is part of, in the order they were made. */
+    /** Returns the networks that the node is attached to, in creation order. */
     public List<OverlayNetwork> networks() {
         synchronized (context.lock()) {
             return networks.all();
@@ -356,40 +370,42 @@ public final class OverlayNode implements AutoCloseable {
         return context.bufferBudget();
     }
 
-    /** What it has done so far. */
+    /** Returns a snapshot of the node's packet, drop and error counters. */
     public NodeStats stats() {
         return context.dataPaths().stats(context.errors());
     }
 
     /**
-     * Writes down the next packets' ways through the stages. A trace that is under way ends.
+     * Traces the next packets through the stages of the data path. Replaces any trace in progress.
      *
-     * @param packets how many; 0 ends a trace
-     * @param lines takes one line per packet, one at a time, on a worker's thread: it must be quick, and must not call the node
+     * @param packets the number of packets to trace, or 0 to stop tracing
+     * @param lines receives one line per packet, serially, on a worker thread. It must return quickly and must not call
+     *     the node
      */
     public void trace(int packets, Consumer<String> lines) throws IOException {
         if (packets < 0) {
-            throw new IllegalArgumentException("trace of " + packets + " packets: allowed are 0 and more");
+            throw new IllegalArgumentException(
+                    "invalid number of packets to trace " + packets + ": expected 0 or more");
         }
         context.dataPaths().trace(packets, lines);
     }
 
     /**
-     * Frees the addresses that a node had which will not be back, in the networks that this node owns.
+     * Releases the addresses of a node that is permanently gone, in the networks that this node owns.
      *
-     * @return how many endpoints had them
-     * @throws IllegalStateException if that node is there
+     * @return the number of endpoints whose addresses were released
+     * @throws IllegalStateException if that node is still a live member
      */
     public int reclaimAddresses(String node) {
         return context.addresses().reclaim(node);
     }
 
-    /** How full the pools are, and which networks are known. */
+    /** Returns the usage of the pools and the known networks. */
     public PoolsStatus pools() {
         return context.addresses().status();
     }
 
-    /** What the node knows through gossip; empty if it does not gossip. */
+    /** Returns statistics on the state learned through gossip, or empty if gossip is not configured. */
     public Optional<ClusterStats> cluster() {
         ClusterMember member = context.member();
         if (member == null) {
@@ -401,7 +417,7 @@ public final class OverlayNode implements AutoCloseable {
         }
     }
 
-    /** The other nodes, and waiting for them. */
+    /** Returns a view for listing and awaiting the other nodes. */
     public NodePeers peers() {
         return new NodePeers(context);
     }
@@ -433,7 +449,7 @@ public final class OverlayNode implements AutoCloseable {
         return table.equals(ServiceRecord.TABLE) ? context.services() : context.peers();
     }
 
-    /** What its tests look into. */
+    /** Returns the node's internals, for tests. */
     NodeContext context() {
         return context;
     }

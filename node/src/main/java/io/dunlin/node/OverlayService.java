@@ -5,13 +5,16 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 
 /**
- * A service that this node tells of. {@link #close} ends that; it is a service for as long as another node tells of it. Its backends are endpoints
- * of any node that carry its name ({@link EndpointSpec#service}). Any thread.
+ * A service that this node announces. {@link #close} withdraws the announcement; the service exists as long as any node
+ * announces it. Its backends are the endpoints, on any node, that name it in {@link EndpointSpec#service}. Thread-safe.
  */
 public final class OverlayService implements AutoCloseable {
     private final NetworkServices owner;
 
-    /** Under the node's lock; another, if an elder one of the same name is heard of. */
+    /**
+     * The service's definition, which is replaced if an older service with the same name is discovered. Guarded by the
+     * node's lock.
+     */
     private ServiceRecord record;
 
     OverlayService(NetworkServices owner, ServiceRecord record) {
@@ -23,12 +26,12 @@ public final class OverlayService implements AutoCloseable {
         return spec().name();
     }
 
-    /** With the virtual IPs that it has. */
+    /** Returns the specification, including the allocated virtual IPs. */
     public ServiceSpec spec() {
         return record().spec();
     }
 
-    /** Its virtual IPs; none if its names lead to the backends themselves. */
+    /** Returns the virtual IPs, or an empty list in DNS round-robin mode. */
     public List<IpAddress> vips() {
         return spec().vips();
     }
@@ -39,12 +42,15 @@ public final class OverlayService implements AutoCloseable {
         }
     }
 
-    /** Under the node's lock. */
+    /** Adopts an older definition. The caller must hold the node's lock. */
     void become(ServiceRecord elder) {
         record = elder;
     }
 
-    /** This node tells of it no more: unless others do, its virtual IPs are free, and its flows end. Idempotent. */
+    /**
+     * Stops announcing the service. If no other node announces it, its virtual IPs are released and its flows are
+     * closed. Idempotent.
+     */
     @Override
     public void close() {
         owner.remove(this);

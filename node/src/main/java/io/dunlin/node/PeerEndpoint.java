@@ -4,12 +4,13 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 
 /**
- * An endpoint on another node, as that node tells of it. A snapshot.
+ * A snapshot of an endpoint on another node, as announced by that node.
  *
- * @param name of the endpoint
- * @param node that has it
- * @param addresses in the network
- * @param isHeld whether its node failed: then it is kept for a while, as gossip alone may be cut off
+ * @param name the endpoint's name
+ * @param node the name of the node that hosts the endpoint
+ * @param addresses the endpoint's addresses in the network
+ * @param isHeld whether its node has been declared dead. The endpoint is then retained for a while, because the failure
+ *     may affect only gossip
  */
 public record PeerEndpoint(String name, String node, List<IpAddress> addresses, boolean isHeld) {
     public PeerEndpoint {

@@ -5,21 +5,24 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether packets of workloads get from a node to another and back. The node probes that itself, over the port that they take.
+ * The state of the data path between this node and another. The node probes it over the same UDP port that workload
+ * traffic uses.
  *
- * @param vtep where the other node's data path is
- * @param state what the probes found
- * @param lastContact when the other node answered last; null: it never did
+ * @param vtep the data-path address of the other node
+ * @param state the result of the probes
+ * @param lastContact the time of the other node's last response, or null if it has never responded
  */
 public record PeerPath(
         IpAddress vtep, State state, @Nullable Instant lastContact) {
-    /** What the probes found. */
+    /** The result of probing a path. */
     public enum State {
-        /** No answer came so far, and it is too early to tell why; or the other node is of the first release, which gives none. */
+        /**
+         * No response has arrived, and it is too early to tell why. Nodes of the first release never respond to probes.
+         */
         UNKNOWN,
-        /** Packets get through, both ways. */
+        /** Packets get through in both directions. */
         OPEN,
-        /** Gossip gets through, and packets of workloads do not, at least one way. */
+        /** Gossip gets through, but workload traffic is blocked in at least one direction. */
         BLOCKED
     }
 }

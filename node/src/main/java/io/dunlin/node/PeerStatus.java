@@ -1,20 +1,20 @@
 package io.dunlin.node;
 
 /**
- * Another node, as this one knows it. A snapshot.
+ * A snapshot of another node, as seen by this node.
  *
- * @param name of the node
- * @param state what gossip holds it for
- * @param path where its data path is, and whether packets get there and back
- * @param endpoints how many it has in networks that this node takes part in
+ * @param name the node's name
+ * @param state the node's state according to the gossip failure detector
+ * @param path the node's data-path address and its reachability
+ * @param endpoints the number of its endpoints in networks that this node is attached to
  */
 public record PeerStatus(String name, State state, PeerPath path, int endpoints) {
-    /** What gossip holds a node for. */
+    /** The state of a node according to the gossip failure detector. */
     public enum State {
         ALIVE,
-        /** It has not answered for a while; others are asked about it. */
+        /** The node has not responded for a while, and is being probed through other members. */
         SUSPECT,
-        /** It does not answer. What it has is kept, as gossip alone may be cut off. */
+        /** The node has been declared dead. Its endpoints are retained, because the failure may affect only gossip. */
         FAILED
     }
 }

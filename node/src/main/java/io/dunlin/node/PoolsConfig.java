@@ -11,21 +11,27 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where networks without a subnet take one from, and endpoints without an address. Immutable.
+ * Configures the allocation of subnets and endpoint addresses (IPAM). Immutable.
  *
- * @param ranges the pools, best the same at all nodes; the node's own data-path address is excluded by itself. They may change from one start
- *     to the next: what is granted stays so
- * @param stateFile where the node keeps what it granted, with mode 0600, in a directory that is there. Null: in memory alone; after a restart
- *     it takes what the others announce for granted, and what those do not announce that are cut off at that moment it grants again
- * @param patience how long a request waits for its answer before it fails. An owner that restarts takes some seconds
- * @param reclaimAfter how long the addresses of a node that failed or was stopped stay its own: longer than it may be away. A subnet that is full takes back
- *     the addresses of the endpoint that has been gone longest, whatever this says
+ * @param ranges the address pools, which should be the same on all nodes. The node's own data-path address is excluded
+ *     automatically. The pools may change between restarts without affecting existing allocations
+ * @param stateFile the file that stores this node's allocations, with mode 0600; its directory must exist. If null,
+ *     allocations are kept only in memory. After a restart the node then rebuilds them from the announcements of other
+ *     nodes, and may reallocate the addresses of nodes that are unreachable at that moment
+ * @param patience the timeout of an allocation request. It should allow for a restart of the network's owner, which
+ *     takes a few seconds
+ * @param reclaimAfter how long the addresses of a failed or stopped node remain allocated to it; choose more than its
+ *     longest expected downtime. Regardless of this value, a full subnet reclaims the addresses of the endpoint that
+ *     has been gone the longest
  */
 public record PoolsConfig(IpamConfig ranges, @Nullable Path stateFile, Duration patience, Duration reclaimAfter) {
     private static final Duration LONGEST_PATIENCE = Duration.ofHours(1);
     private static final Duration LONGEST_RECLAIM = Duration.ofDays(3650);
 
-    /** 10.0.0.0/8 cut into /24, in memory; five seconds, and thirty days. */
+    /**
+     * The defaults: 10.0.0.0/8 divided into /24 subnets, no state file, a request timeout of 5 seconds, and reclamation
+     * after 30 days.
+     */
     public static final PoolsConfig DEFAULT =
             new PoolsConfig(IpamConfig.defaults(), null, Duration.ofSeconds(5), Duration.ofDays(30));
 
@@ -36,8 +42,9 @@ public record PoolsConfig(IpamConfig ranges, @Nullable Path stateFile, Duration 
         for (AddressPool pool : ranges.pools()) {
             int longest = pool.range().family().bits() - NetworkSpec.LEAST_HOST_BITS;
             if (pool.subnetPrefix() > longest) {
-                throw new IllegalArgumentException("address pools: mask length " + pool.subnetPrefix() + " of pool "
-                        + pool.range() + " makes subnets that no network can have: allowed are up to " + longest);
+                throw new IllegalArgumentException(
+                        "address pools: mask length " + pool.subnetPrefix() + " of pool " + pool.range()
+                                + " yields subnets that are too small for a network: expected at most " + longest);
             }
         }
         check("patience", patience, LONGEST_PATIENCE);
@@ -46,8 +53,8 @@ public record PoolsConfig(IpamConfig ranges, @Nullable Path stateFile, Duration 
 
     private static void check(String what, Duration given, Duration longest) {
         if (given.isNegative() || given.isZero() || given.compareTo(longest) > 0) {
-            throw new IllegalArgumentException(
-                    "address pools: " + what + " " + given + ": allowed is more than zero, up to " + longest);
+            throw new IllegalArgumentException("address pools: invalid " + what + " " + given
+                    + ": expected a positive duration of at most " + longest);
         }
     }
 

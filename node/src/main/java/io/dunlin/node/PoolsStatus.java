@@ -4,10 +4,10 @@ import io.dunlin.ipam.Usage;
 import java.util.List;
 
 /**
- * What a node knows of pools and networks.
+ * A snapshot of the pools and networks that a node knows.
  *
- * @param pools of subnets and VNIs: what is out of circulation at this node
- * @param networks those that are known, by name
+ * @param pools the usage of the subnet and VNI pools, as seen by this node
+ * @param networks the known networks, sorted by name
  */
 public record PoolsStatus(List<Usage> pools, List<Network> networks) {
     public PoolsStatus {
@@ -16,10 +16,10 @@ public record PoolsStatus(List<Usage> pools, List<Network> networks) {
     }
 
     /**
-     * A network.
+     * A known network.
      *
-     * @param owner the node that grants its addresses
-     * @param usage of its subnets, where this node is the owner; else empty
+     * @param owner the node that allocates the network's addresses
+     * @param usage the usage of each subnet if this node is the owner, and otherwise empty
      */
     public record Network(
             String name,

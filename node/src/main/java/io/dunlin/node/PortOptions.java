@@ -8,17 +8,21 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Whom the backends of a published TCP port see as the client.
+ * Controls which client address the backends of a published TCP port see.
  *
- * @param proxy the PROXY protocol header that a backend gets before the client's bytes
- * @param snat whether the node dials backends from its own address in the network; else from the client's, wherever that is possible
- * @param balancers load balancers in front of the port. Each of their connections has to begin with a PROXY protocol header, which names the client
+ * @param proxy the version of the PROXY protocol header that is sent to a backend before the client's data
+ * @param snat whether the node connects to backends from its own address in the network (source NAT). If false, it
+ *     preserves the client's address where possible
+ * @param balancers the address ranges of trusted load balancers in front of the port. Each connection from them must
+ *     start with a PROXY protocol header that identifies the client
  */
 public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
-    /** Backends see the client's own address, and clients call the port directly. */
+    /** The defaults: backends see the client's own address, and clients connect to the port directly. */
     public static final PortOptions DEFAULT = new PortOptions(Proxy.NONE, false, List.of());
 
-    /** A port trusts no more ranges, as managers keep them for each port. */
+    /**
+     * The maximum number of trusted ranges per port. It is limited because the managers store the ranges of every port.
+     */
     public static final int MOST_BALANCERS = 32;
 
     static final String BALANCER = "balancer";
@@ -27,9 +31,9 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
     /** A version of the PROXY protocol. */
     public enum Proxy {
         NONE,
-        /** One line of text. */
+        /** Version 1, a line of text. */
         V1,
-        /** Binary. */
+        /** Version 2, a binary header. */
         V2
     }
 
@@ -37,14 +41,14 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
         balancers = List.copyOf(balancers);
         if (balancers.size() > MOST_BALANCERS) {
             throw new IllegalArgumentException(
-                    balancers.size() + " ranges of balancers: allowed are " + MOST_BALANCERS);
+                    balancers.size() + " balancer ranges are too many: expected at most " + MOST_BALANCERS);
         }
     }
 
     /**
-     * Reads what {@link #toString} writes.
+     * Parses the format produced by {@link #toString}.
      *
-     * @throws IllegalArgumentException naming what was given and what is allowed
+     * @throws IllegalArgumentException if a field or value is invalid
      */
     public static PortOptions parse(String text) {
         PortOptions options = DEFAULT;
@@ -55,7 +59,7 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
         return options;
     }
 
-    /** Sets one option, or adds one more range of balancers. */
+    /** Sets one option, or adds a load balancer range. */
     PortOptions with(String field, String value) {
         return switch (field) {
             case "proxy" -> new PortOptions(proxy(value), snat, balancers);
@@ -67,7 +71,7 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
             }
             default ->
                 throw new IllegalArgumentException(
-                        "invalid field \"" + field + "\": allowed are proxy=, snat= and balancer=");
+                        "invalid field \"" + field + "\": expected proxy=, snat= or balancer=");
         };
     }
 
@@ -75,7 +79,7 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
         return switch (value) {
             case "v1" -> Proxy.V1;
             case "v2" -> Proxy.V2;
-            default -> throw new IllegalArgumentException("invalid proxy " + value + ": allowed are v1 and v2");
+            default -> throw new IllegalArgumentException("invalid proxy " + value + ": expected v1 or v2");
         };
     }
 
@@ -83,7 +87,7 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
         return switch (value) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw new IllegalArgumentException("invalid snat " + value + ": allowed are true and false");
+            default -> throw new IllegalArgumentException("invalid snat " + value + ": expected true or false");
         };
     }
 
@@ -95,12 +99,18 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
         return new Cidr(only, only.bits());
     }
 
-    /** Whether a connection from there has to begin with a PROXY protocol header. */
+    /**
+     * Returns whether the address belongs to a trusted load balancer, whose connections must start with a PROXY
+     * protocol header.
+     */
     public boolean trusts(IpAddress address) {
         return balancers.stream().anyMatch(range -> range.contains(address));
     }
 
-    /** As in the long form of a {@linkplain PublishedPort#parse published port}; empty for {@link #DEFAULT}. */
+    /**
+     * Returns the options in the long syntax of a {@linkplain PublishedPort#parse published port}, or an empty string
+     * for {@link #DEFAULT}.
+     */
     @Override
     public String toString() {
         var fields = new ArrayList<String>();

@@ -8,7 +8,10 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link PathProber} sees of a node: its cluster, and the workers that send probes. Any thread. */
+/**
+ * Adapts a node to {@link PathProber}: exposes the cluster membership, and sends probes through the workers.
+ * Thread-safe.
+ */
 final class ProbedNode implements PathProber.Node {
     private final NodeContext node;
     private final ClusterMember member;

@@ -1,11 +1,12 @@
 package io.dunlin.node;
 
 /**
- * Something that is wrong with a node or its cluster right now. A node is healthy if it has {@linkplain NodeHealth#problems() none}.
+ * A current fault of a node or its cluster. A node is healthy if it has {@linkplain NodeHealth#problems() none}.
  *
- * @param kind a stable word for scripts and alerts: one of the constants of this type, to which later versions may add
- * @param subject what is affected, such as {@code service web}
- * @param detail the cause and, where there is one, the remedy; its wording may change
+ * @param kind a stable identifier for scripts and alerts: one of the constants of this type. Later versions may add
+ *     more
+ * @param subject the affected resource, such as {@code service web}
+ * @param detail the cause and, if there is one, the remedy; the wording may change
  */
 public record Problem(String kind, String subject, String detail) {
     /** Another node is down, unknown or not reachable on the data path. */
@@ -23,9 +24,9 @@ public record Problem(String kind, String subject, String detail) {
     /** A rolling update is paused. */
     public static final String UPDATE = "update";
 
-    /** Something that is configured is not up yet. */
+    /** A configured resource is not ready yet. */
     public static final String WAITING = "waiting";
 
-    /** An internal error lasts or repeats. */
+    /** An internal error persists or recurs. */
     public static final String ERROR = "error";
 }

@@ -10,49 +10,53 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port of hosts that leads to a service from outside the overlay.
+ * A host port that forwards traffic from outside the overlay to a service.
  *
  * @param protocol {@link IpProtocol#TCP}, {@link IpProtocol#UDP} or {@link IpProtocol#SCTP}
- * @param address of the hosts that have it; null: all addresses of all hosts
- * @param published on the hosts; 0: a swarm's managers choose it
- * @param target the service's port that it leads to; by SCTP, which services do not offer themselves, the backends' own one
- * @param isOnHost whether only hosts with a backend have it, for their own backends alone; else all hosts have it, for all backends
- * @param options whom backends see as the client; for TCP alone
+ * @param address the host address to listen on, or null for all addresses of all hosts
+ * @param published the port number on the hosts, or 0 to let the swarm's managers allocate one
+ * @param target the service port to forward to. For SCTP, which services do not offer themselves, this is the port of
+ *     the backends
+ * @param isOnHost true for {@code host} mode, in which only hosts with a backend listen, and forward only to local
+ *     backends; false for {@code ingress} mode (the routing mesh), in which every host listens and forwards to all
+ *     backends
+ * @param options the settings that control which client address backends see; TCP only
  */
 public record PublishedPort(
         int protocol, @Nullable IpAddress address, int published, int target, boolean isOnHost, PortOptions options) {
-    /** One service publishes no more, as each port is a socket on every host. */
+    /** The maximum number of published ports per service. It is limited because each port is a socket on every host. */
     public static final int MOST = 1000;
 
     static final int MAX = 65_535;
 
-    /** What nodes themselves listen at, unless they are told otherwise: managers, gossip, and the data path. */
+    /** The default ports of the managers, gossip and the data path, which cannot be published. */
     private static final Set<Integer> OWN_TCP = Set.of(2377, 7946);
 
     private static final Set<Integer> OWN_UDP = Set.of(7946, NodeConfig.VXLAN_PORT);
 
     public PublishedPort {
         if (protocol != IpProtocol.TCP && protocol != IpProtocol.UDP && protocol != IpProtocol.SCTP) {
-            throw new IllegalArgumentException("published port of protocol " + protocol + ": allowed are "
-                    + IpProtocol.TCP + " (TCP), " + IpProtocol.UDP + " (UDP) and " + IpProtocol.SCTP + " (SCTP)");
+            throw new IllegalArgumentException("invalid protocol " + protocol + " for a published port: expected "
+                    + IpProtocol.TCP + " (TCP), " + IpProtocol.UDP + " (UDP) or " + IpProtocol.SCTP + " (SCTP)");
         }
         if (published < 0 || published > MAX) {
-            throw new IllegalArgumentException("published port " + published + ": allowed are 1 to " + MAX);
+            throw new IllegalArgumentException("invalid published port " + published + ": expected 1 to " + MAX);
         }
         if (target < 1 || target > MAX) {
-            throw new IllegalArgumentException("target port " + target + ": allowed are 1 to " + MAX);
+            throw new IllegalArgumentException("invalid target port " + target + ": expected 1 to " + MAX);
         }
         if (protocol == IpProtocol.SCTP && isOnHost && published == 0) {
-            throw new IllegalArgumentException("published port " + target
-                    + "/sctp with mode=host: hosts choose no ports of SCTP, give one with published=");
+            throw new IllegalArgumentException(
+                    "published port " + target
+                            + "/sctp with mode=host: SCTP ports are not allocated automatically, so specify one with published=");
         }
         if (own(protocol).contains(published)) {
             throw new IllegalArgumentException("published port " + published + "/" + name(protocol)
-                    + " is what nodes themselves listen at: choose another one");
+                    + " is reserved for traffic between nodes: choose another port");
         }
         if (protocol != IpProtocol.TCP && !options.equals(PortOptions.DEFAULT)) {
             throw new IllegalArgumentException("published port " + target + "/" + name(protocol) + " with " + options
-                    + ": proxy=, snat= and balancer= are for TCP alone");
+                    + ": proxy=, snat= and balancer= apply only to TCP");
         }
     }
 
@@ -64,40 +68,40 @@ public record PublishedPort(
         };
     }
 
-    /** Describes a port without options. */
+    /** Creates a published port with the default options. */
     public PublishedPort(int protocol, @Nullable IpAddress address, int published, int target, boolean isOnHost) {
         this(protocol, address, published, target, isOnHost, PortOptions.DEFAULT);
     }
 
-    /** A TCP port that all hosts have, at all addresses. */
+    /** Returns a TCP port that is published on all addresses of all hosts. */
     public static PublishedPort tcp(int published, int target) {
         return new PublishedPort(IpProtocol.TCP, null, published, target, false);
     }
 
     /**
-     * Reads what people write, in one of two forms. A range stands for as many ports as it has.
-     *
+     * Parses the short or the long syntax of a published port. A range yields one element for each of its ports.
      * <pre>
      * [ADDRESS:][PUBLISHED:]TARGET[/tcp|/udp|/sctp]                                      8080:80, 192.0.2.1:8080:80, 53:53/udp, 8000-8009:8000-8009
      * [published=[ADDRESS:]PUBLISHED,]target=TARGET[,protocol=tcp|udp|sctp][,mode=ingress|host]
      *     [,proxy=v1|v2][,snat=true|false][,balancer=ADDRESS[/PREFIX]]...
      * </pre>
      *
-     * @throws IllegalArgumentException naming what was given and what is allowed
+     * @throws IllegalArgumentException if the string is invalid
      */
     public static List<PublishedPort> parse(String text) {
         return new PublishedPortReader(text).read();
     }
 
     /**
-     * Refuses ports that a service cannot publish, whatever others do.
+     * Validates the published ports of one service. Does not check for conflicts with other services.
      *
-     * @throws IllegalArgumentException what is wrong
+     * @throws IllegalArgumentException if the service cannot publish these ports
      */
     public static void check(ServiceSpec service, List<PublishedPort> ports) {
         String whose = "service \"" + service.name() + "\": ";
         if (ports.size() > MOST) {
-            throw new IllegalArgumentException(whose + "it publishes " + ports.size() + " ports: allowed are " + MOST);
+            throw new IllegalArgumentException(
+                    whose + "too many published ports (" + ports.size() + "): expected at most " + MOST);
         }
         var seen = new HashSet<List<Integer>>();
         for (PublishedPort port : ports) {
@@ -114,15 +118,15 @@ public record PublishedPort(
                     || service.ports().stream()
                             .anyMatch(each -> each.protocol() == port.protocol && each.port() == port.target);
             if (!isOffered) {
-                throw new IllegalArgumentException(whose + "it publishes its port " + port.target + "/"
+                throw new IllegalArgumentException(whose + "cannot publish target port " + port.target + "/"
                         + name(port.protocol)
-                        + ", and offers "
+                        + ": the service offers only "
                         + service.ports().stream().map(ServicePort::toString).toList());
             }
         }
     }
 
-    /** The same at another port of the hosts. */
+    /** Returns a copy with a different published port number. */
     public PublishedPort at(int number) {
         return new PublishedPort(protocol, address, number, target, isOnHost, options);
     }
@@ -135,12 +139,12 @@ public record PublishedPort(
         };
     }
 
-    /** {@code tcp}, {@code udp} or {@code sctp}. */
+    /** Returns {@code tcp}, {@code udp} or {@code sctp}. */
     public String protocolName() {
         return name(protocol);
     }
 
-    /** As {@link #parse} reads it. */
+    /** Returns the port in a form that {@link #parse} accepts. */
     @Override
     public String toString() {
         String host = address == null ? "" : (address.isIpv4() ? address.toString() : "[" + address + "]") + ":";

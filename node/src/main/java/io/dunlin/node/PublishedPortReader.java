@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@linkplain PublishedPort published ports} as people write them, and as Docker's users are used to. */
+/** Parses {@linkplain PublishedPort published ports} in the short and long syntax of Docker's {@code --publish}. */
 final class PublishedPortReader {
     private static final String RANGE = "\\d{1,5}(?:-\\d{1,5})?";
     private static final String ADDRESS = "(?:(?<address>\\d+(?:\\.\\d+){3}|\\[[\\da-fA-F:.]+]):)?";
@@ -40,8 +40,9 @@ final class PublishedPortReader {
         }
         Matcher parts = SHORT.matcher(text);
         if (!parts.matches()) {
-            throw wrong("allowed are 8080:80, 192.0.2.1:8080:80, ranges like 8000-8009:8000-8009, each also with /udp"
-                    + " or /sctp, and published=8080,target=80,protocol=tcp,mode=ingress");
+            throw wrong(
+                    "expected a form such as 8080:80, 192.0.2.1:8080:80 or 8000-8009:8000-8009, optionally with /udp"
+                            + " or /sctp, or published=8080,target=80,protocol=tcp,mode=ingress");
         }
         return ports(
                 parts.group("address"), parts.group("published"), parts.group("target"), parts.group("protocol"), null);
@@ -54,7 +55,7 @@ final class PublishedPortReader {
             boolean isOption = PortOptions.FIELDS.contains(pair[0]);
             if (pair.length < 2 || !isOption && !FIELDS.contains(pair[0])) {
                 throw wrong("invalid field \"" + field
-                        + "\": allowed are published=, target=, protocol=, mode=, proxy=, snat= and balancer=");
+                        + "\": expected published=, target=, protocol=, mode=, proxy=, snat= or balancer=");
             }
             if (fields.put(pair[0], pair[1]) != null && !pair[0].equals(PortOptions.BALANCER)) {
                 throw wrong("field " + pair[0] + " is given twice");
@@ -68,7 +69,7 @@ final class PublishedPortReader {
             throw wrong("missing mandatory field \"target\"");
         }
         if (!target.matches(RANGE)) {
-            throw wrong("target " + target + ": allowed are a port and a range");
+            throw wrong("invalid target " + target + ": expected a port or a port range");
         }
         String published = fields.get("published");
         if (published == null) {
@@ -76,7 +77,8 @@ final class PublishedPortReader {
         }
         Matcher parts = PUBLISHED.matcher(published);
         if (!parts.matches()) {
-            throw wrong("published " + published + ": allowed are 8080, 8000-8009 and 192.0.2.1:8080");
+            throw wrong("invalid published value " + published
+                    + ": expected a form such as 8080, 8000-8009 or 192.0.2.1:8080");
         }
         return ports(
                 parts.group("address"), parts.group("published"), target, fields.get("protocol"), fields.get("mode"));
@@ -99,7 +101,8 @@ final class PublishedPortReader {
         int[] from = published == null ? null : range(published);
         int[] to = range(target);
         if (from != null && from.length != to.length) {
-            throw wrong(from.length + " published ports for " + to.length + " target ports: give as many");
+            throw wrong(from.length + " published ports for " + to.length
+                    + " target ports: the ranges must have the same length");
         }
         IpAddress at = address == null ? null : address(address);
         int number = protocol(protocol);
@@ -114,10 +117,10 @@ final class PublishedPortReader {
         int first = Integer.parseInt(ends[0]);
         int last = Integer.parseInt(ends[ends.length - 1]);
         if (first < 1 || last > PublishedPort.MAX || first > last) {
-            throw wrong("port " + ports + ": allowed are 1 to " + PublishedPort.MAX);
+            throw wrong("invalid port " + ports + ": expected 1 to " + PublishedPort.MAX);
         }
         if (last - first >= PublishedPort.MOST) {
-            throw wrong((last - first + 1) + " ports: allowed are " + PublishedPort.MOST);
+            throw wrong((last - first + 1) + " ports are too many: expected at most " + PublishedPort.MOST);
         }
         return IntStream.rangeClosed(first, last).toArray();
     }
@@ -136,7 +139,7 @@ final class PublishedPortReader {
             case "tcp" -> IpProtocol.TCP;
             case "udp" -> IpProtocol.UDP;
             case "sctp" -> IpProtocol.SCTP;
-            default -> throw wrong("invalid protocol " + name + ": allowed are tcp, udp and sctp");
+            default -> throw wrong("invalid protocol " + name + ": expected tcp, udp or sctp");
         };
     }
 
@@ -145,7 +148,7 @@ final class PublishedPortReader {
             case null -> false;
             case "ingress" -> false;
             case "host" -> true;
-            default -> throw wrong("invalid publish mode value " + mode + ": allowed are ingress and host");
+            default -> throw wrong("invalid publish mode value " + mode + ": expected ingress or host");
         };
     }
 }

@@ -1,6 +1,6 @@
 package io.dunlin.node;
 
-/** What a node was told of an endpoint behind another VTEP. {@link #close} makes it forget. Any thread. */
+/** A statically configured endpoint behind another VTEP. {@link #close} removes it from the node. Thread-safe. */
 public final class RemoteEndpoint implements AutoCloseable {
     private final OverlayNetwork network;
     private final RemoteSpec spec;
@@ -14,7 +14,7 @@ public final class RemoteEndpoint implements AutoCloseable {
         return spec;
     }
 
-    /** Forgets it. Idempotent. */
+    /** Removes the entry from the node. Idempotent. */
     @Override
     public void close() {
         network.forget(this);

@@ -8,12 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An endpoint that lives behind another VTEP: another node, or any VXLAN device. Immutable; each method returns a changed copy.
+ * The specification of an endpoint behind another VTEP, which can be another node or any VXLAN device. Immutable; each
+ * setter returns a modified copy.
  *
- * @param name the endpoint's name, unique in its network
- * @param addresses its addresses, out of the network's subnets
- * @param vtep the underlay address of the VTEP it lives behind; to be given before it is used
- * @param mac its MAC address; null: 02:42 and its address, as Dunlin's nodes have it
+ * @param name the endpoint's name, unique within its network
+ * @param addresses the endpoint's addresses, from the network's subnets
+ * @param vtep the underlay address of the endpoint's VTEP; must be set before the specification is used
+ * @param mac the endpoint's MAC address, or null to derive it as Dunlin nodes do: 02:42 followed by the IP address
  */
 public record RemoteSpec(
         String name,
@@ -24,8 +25,7 @@ public record RemoteSpec(
         LegalName.check("endpoint", name);
         addresses = List.copyOf(addresses);
         if (mac != null && (MacAddress.isGroup(mac.bits()) || mac.bits() == 0)) {
-            throw new IllegalArgumentException(
-                    "endpoint \"" + name + "\": MAC " + mac + " is not that of one interface");
+            throw new IllegalArgumentException("endpoint \"" + name + "\": MAC " + mac + " is not a unicast address");
         }
     }
 

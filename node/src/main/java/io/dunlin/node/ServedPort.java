@@ -20,12 +20,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A published port of this host, which follows the service that it leads to. It stands for one socket; but in mode {@code host}, where the system chooses its numbers, for one of each backend here.
+ * A published port on this host, whose targets track the state of its service. It normally has one socket. In
+ * {@code host} mode with ephemeral port numbers, it has one for each local backend.
  */
 final class ServedPort implements OpenPort {
     private static final String ALL = "";
 
-    /** Gives back what is needed as long as a port is open. */
+    /** Releases the resources that an open port holds. */
     interface End {
         void run(OpenPort closed) throws IOException;
     }
@@ -38,17 +39,17 @@ final class ServedPort implements OpenPort {
     private final Supplier<Optional<String>> silence;
     private final End end;
 
-    // under this
-    /** By the backend that they are for. */
+    // Guarded by this.
+    /** The sockets, by backend name. */
     private final Map<String, HostPort> ports = new TreeMap<>();
 
     private @Nullable AutoCloseable watch;
     private boolean isClosed;
 
     /**
-     * Describes a port that is not open yet.
+     * Creates a port that is not yet open.
      *
-     * @param silence why clients cannot be led in any more; empty: they can
+     * @param silence supplies the reason why clients cannot be forwarded, or empty if they can
      * @param end runs when the port is closed
      */
     ServedPort(
@@ -78,7 +79,7 @@ final class ServedPort implements OpenPort {
         return port;
     }
 
-    /** Takes the port, to see whether it can be had. */
+    /** Binds the port, so that a conflict is reported immediately. */
     void open() throws IOException {
         if (!port.isOnHost() || port.published() != 0) {
             HostPort only = portOf(ALL);
@@ -93,12 +94,12 @@ final class ServedPort implements OpenPort {
         return ports.computeIfAbsent(backend, _ -> HostPort.of(sockets, entrance, port));
     }
 
-    /** Is closed with the port. */
+    /** Stores the service watch, which is closed together with the port. */
     synchronized void follow(AutoCloseable watched) {
         watch = watched;
     }
 
-    /** The service is another now. */
+    /** Updates the port's targets after the service has changed. */
     synchronized void become(Optional<ServiceStatus> service) {
         if (isClosed) {
             return;
@@ -142,7 +143,7 @@ final class ServedPort implements OpenPort {
         var gone = new HashSet<>(ports.keySet());
         for (ServiceStatus.BackendStatus backend :
                 service.map(ServiceStatus::backends).orElse(List.of())) {
-            if (isHere(backend)) { // one that is not healthy keeps its number
+            if (isHere(backend)) { // an unhealthy backend keeps its port number
                 portOf(backend.name()).become(healthy.contains(backend) ? targets(service, backend) : List.of());
                 gone.remove(backend.name());
             }
@@ -161,7 +162,7 @@ final class ServedPort implements OpenPort {
         return addresses.stream().map(address -> new Target(address, port)).toList();
     }
 
-    /** The backends' own port. */
+    /** Returns the backend port to which the service maps the target port. */
     private int behind(ServiceSpec service) {
         return service.ports().stream()
                 .filter(each -> each.protocol() == port.protocol() && each.port() == port.target())

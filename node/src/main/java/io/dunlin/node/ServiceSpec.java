@@ -15,18 +15,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service of a network as it is asked for: one name for several endpoints, which say themselves that they stand behind it ({@link
- * EndpointSpec#service}). Immutable; each method returns a changed copy.
+ * The specification of a service: one name for a group of backends. Endpoints make themselves backends with
+ * {@link EndpointSpec#service}. Immutable; each setter returns a modified copy.
  *
- * @param name unique in the network without regard to case
- * @param mode whether clients reach it by a virtual IP or by the addresses of its backends
- * @param vips its virtual IPs, out of the network's subnets, at most one of each IP version. None, in mode VIP: one of each subnet, from its owner.
- *     In whatever order they are given, IPv4 comes first
- * @param ports what it offers, up to {@value #MAX_PORTS}, TCP first, each protocol's in ascending order; none: every port
- * @param strategy which backend a new flow goes to
- * @param prefersLocal whether a new flow stays on the client's node where a healthy backend is there
- * @param timeouts when its flows are forgotten, to the millisecond
- * @param health how its backends are asked whether they serve; null: they do as long as they are attached
+ * @param name the service's name, unique within the network, ignoring case
+ * @param mode whether clients connect to a virtual IP or directly to the backends (DNS round robin)
+ * @param vips the virtual IPs from the network's subnets, at most one per IP version, sorted with IPv4 first. If empty
+ *     in VIP mode, the network's owner allocates one from each subnet
+ * @param ports up to {@value #MAX_PORTS} ports, sorted by protocol (TCP first) and number; empty means all ports
+ * @param strategy the load-balancing strategy that selects the backend of a new flow
+ * @param prefersLocal whether a new flow stays on the client's node if that node has a healthy backend
+ * @param timeouts the idle timeouts of flows, truncated to milliseconds
+ * @param health the health check of the backends, or null if they are healthy as long as they are attached
  */
 public record ServiceSpec(
         String name,
@@ -37,7 +37,10 @@ public record ServiceSpec(
         boolean prefersLocal,
         FlowTimeouts timeouts,
         @Nullable HealthCheck health) {
-    /** The service's row is then a few hundred bytes, and fits the packet that tells the news. */
+    /**
+     * The maximum number of ports. It keeps the service's gossip row to a few hundred bytes, so that it fits in one
+     * packet.
+     */
     public static final int MAX_PORTS = 64;
 
     private static final Vni ANY = new Vni(1);
@@ -54,11 +57,12 @@ public record ServiceSpec(
         ports = ports.stream().sorted(BY_PORT).toList();
         if (ports.size() > MAX_PORTS) {
             throw new IllegalArgumentException("service \"" + name + "\" offers " + ports.size()
-                    + " ports: allowed are " + MAX_PORTS + ", or none for all");
+                    + " ports: expected at most " + MAX_PORTS + ", or none to offer all ports");
         }
         timeouts = toMillis(timeouts);
         var _ = new Service(
-                ANY, name, mode, vips, ports, strategy, prefersLocal, timeouts, List.of()); // checks the rest
+                // validates the remaining components
+                ANY, name, mode, vips, ports, strategy, prefersLocal, timeouts, List.of());
     }
 
     private static FlowTimeouts toMillis(FlowTimeouts all) {
@@ -75,7 +79,7 @@ public record ServiceSpec(
         return Duration.ofMillis(time.toMillis());
     }
 
-    /** In VIP mode, round robin, with all ports. */
+    /** Returns a specification with the defaults: VIP mode, round robin and all ports. */
     public static ServiceSpec named(String name) {
         return new ServiceSpec(
                 name, Service.Mode.VIP, List.of(), List.of(), Strategy.ROUND_ROBIN, false, FlowTimeouts.DEFAULT, null);
@@ -92,18 +96,21 @@ public record ServiceSpec(
         return new ServiceSpec(name, mode, granted, ports, strategy, prefersLocal, timeouts, health);
     }
 
-    /** Without virtual IPs: its name leads to the backends themselves. */
+    /**
+     * Selects DNS round-robin mode: the service has no virtual IP, and its name resolves to the addresses of its
+     * backends.
+     */
     public ServiceSpec dnsRoundRobin() {
         return new ServiceSpec(
                 name, Service.Mode.DNS_ROUND_ROBIN, vips, ports, strategy, prefersLocal, timeouts, health);
     }
 
-    /** Offers this TCP port, and no longer all. */
+    /** Adds a TCP port. A service with explicit ports offers only those. */
     public ServiceSpec port(int port) {
         return port(ServicePort.tcp(port));
     }
 
-    /** Offers this port, and no longer all. */
+    /** Adds a port. A service with explicit ports offers only those. */
     public ServiceSpec port(ServicePort port) {
         var all = new ArrayList<>(ports);
         all.add(port);
@@ -122,12 +129,18 @@ public record ServiceSpec(
         return new ServiceSpec(name, mode, vips, ports, strategy, prefersLocal, timeouts, health);
     }
 
-    /** Its backends get flows as long as they answer; null: as long as they are attached. */
+    /**
+     * Sets the health check that backends must pass to receive flows. With null, they receive flows as long as they are
+     * attached.
+     */
     public ServiceSpec health(@Nullable HealthCheck health) {
         return new ServiceSpec(name, mode, vips, ports, strategy, prefersLocal, timeouts, health);
     }
 
-    /** The same but for virtual IPs, which this one may lack, and upper and lower case of the name. */
+    /**
+     * Returns whether the specifications are equal, ignoring the case of the name and, if this one has none, the
+     * virtual IPs.
+     */
     boolean isLike(ServiceSpec other) {
         return withoutSpelling().equals(other.withoutSpelling()) && (vips.isEmpty() || vips.equals(other.vips));
     }
@@ -137,7 +150,7 @@ public record ServiceSpec(
         return new ServiceSpec(folded, mode, List.of(), ports, strategy, prefersLocal, timeouts, health);
     }
 
-    /** For people, in the words that a service is asked for with: all that two of one name may differ in. */
+    /** Returns a human-readable summary of all settings in which two services with the same name can differ. */
     String text() {
         var text = new StringBuilder(mode.text());
         vips.forEach(vip -> text.append(' ').append(vip));

@@ -5,12 +5,12 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 
 /**
- * A service as a node sees it. A snapshot.
+ * A snapshot of a service, as seen by one node.
  *
- * @param spec with the virtual IPs that it has
- * @param maker the node that made it
- * @param nodes those that tell of it and are there
- * @param backends the endpoints that carry its name, by theirs
+ * @param spec the specification, including the allocated virtual IPs
+ * @param maker the node that created the service
+ * @param nodes the live nodes that announce the service
+ * @param backends the service's backends, sorted by name
  */
 public record ServiceStatus(ServiceSpec spec, String maker, List<String> nodes, List<BackendStatus> backends) {
     public ServiceStatus {
@@ -19,14 +19,14 @@ public record ServiceStatus(ServiceSpec spec, String maker, List<String> nodes, 
     }
 
     /**
-     * One that stands behind it.
+     * A snapshot of one backend of a service.
      *
-     * @param name the endpoint's
-     * @param node the one it lives on
-     * @param addresses the endpoint's: at most one of each IP version
-     * @param weight its share of new flows
-     * @param state whether it gets new flows, and keeps old ones
-     * @param flows that it has of clients on the node that was asked
+     * @param name the endpoint's name
+     * @param node the node that hosts the endpoint
+     * @param addresses the endpoint's addresses, at most one per IP version
+     * @param weight the backend's relative share of new flows
+     * @param state whether the backend receives new flows and keeps existing ones
+     * @param flows the number of flows to this backend from clients on the queried node
      */
     public record BackendStatus(
             String name, String node, List<IpAddress> addresses, int weight, Backend.State state, int flows) {

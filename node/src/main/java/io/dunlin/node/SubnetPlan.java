@@ -11,8 +11,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the addresses of a network's subnets are for: the first host address of each is the gateway, which the node answers; the subnet's own address and, in IPv4,
- * the broadcast address are nobody's; all others are for endpoints and services. Immutable.
+ * The layout of a network's subnets. The first host address of each subnet is the gateway, which the node serves. The
+ * network address and the IPv4 broadcast address are reserved. All other addresses are available for endpoints and
+ * services. Immutable.
  */
 final class SubnetPlan {
     private final NetworkSpec network;
@@ -20,8 +21,8 @@ final class SubnetPlan {
     private final int mtu;
 
     /**
-     * @param network that lacks nothing
-     * @param mtu the largest inner IP packet, in bytes
+     * @param network the complete specification, with VNI and subnets
+     * @param mtu the size of the largest inner IP packet, in bytes
      */
     SubnetPlan(NetworkSpec network, int mtu) {
         this.network = network;
@@ -33,7 +34,7 @@ final class SubnetPlan {
         return network.subnets().stream().map(SubnetPlan::gatewayOf).toList();
     }
 
-    /** The gateways that an endpoint reaches: it needs an address of the same subnet. */
+    /** Returns the gateways of the subnets in which the endpoint has an address. */
     List<IpAddress> gatewaysOf(EndpointSpec endpoint) {
         return endpoint.addresses().stream()
                 .flatMap(address -> network.subnetOf(address).stream())
@@ -41,7 +42,7 @@ final class SubnetPlan {
                 .toList();
     }
 
-    /** Whether an endpoint or a service can have the address. */
+    /** Returns whether the address can be assigned to an endpoint or service. */
     boolean admits(IpAddress address) {
         return network.subnetOf(address)
                 .filter(subnet -> specialUse(address, subnet) == null)
@@ -49,10 +50,10 @@ final class SubnetPlan {
     }
 
     /**
-     * Refuses an address that neither an endpoint nor a service can have.
+     * Checks that the address can be assigned to an endpoint or service.
      *
-     * @param whose it is to be, for the message
-     * @throws IllegalArgumentException naming the address and what it is
+     * @param whose a description of the endpoint or service, for the error message
+     * @throws IllegalArgumentException if the address is reserved or outside the subnets
      */
     void require(String whose, IpAddress address) {
         Cidr subnet = network.subnetOf(address)
@@ -64,16 +65,16 @@ final class SubnetPlan {
         }
     }
 
-    /** Null for an address that endpoints and services can have. */
+    /** Describes what the address is reserved for, or returns null if it is assignable. */
     private static @Nullable String specialUse(IpAddress address, Cidr subnet) {
         return address.equals(gatewayOf(subnet))
                 ? "the network's gateway"
                 : address.equals(subnet.base())
-                        ? "the subnet's own"
+                        ? "the subnet's network address"
                         : address.isIpv4() && address.equals(subnet.last()) ? "the subnet's broadcast address" : null;
     }
 
-    /** Writes what the data path has to know of the network before any endpoint. */
+    /** Adds the network and its gateway and broadcast routes to the forwarding table. */
     void writeRoutes(ForwardingTable.Edit table) {
         table.putNetwork(new ForwardingTable.Network(vni, mtu, network.isEncrypted(), gateway(true), gateway(false)));
         for (Cidr subnet : network.subnets()) {
