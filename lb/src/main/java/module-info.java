@@ -1,4 +1,4 @@
-/** Services: virtual IPs that are balanced in the data path, and names that are answered from the same table. */
+/** Load balancing of virtual IPs in the data path, and DNS service discovery from the same service table. */
 module io.dunlin.lb {
     requires transitive io.dunlin.vxlan;
     requires static transitive org.jspecify;

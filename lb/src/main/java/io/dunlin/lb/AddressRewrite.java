@@ -10,20 +10,20 @@ import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Gives a packet other addresses and ports. Checksums are told what changed (RFC 1624) and not computed anew: so what was damaged on the
- * way stays damaged, and the payload of a super-packet is not looked at.
+ * Rewrites the addresses and ports of a packet (NAT). Checksums are updated incrementally (RFC 1624) instead of being
+ * recomputed, so a corrupted packet stays detectably corrupted and the payload of a GSO packet is never read.
  */
 final class AddressRewrite {
-    /** Of UDP: the field says that there is none (RFC 768). */
+    /** The UDP checksum value which means that the sender computed no checksum (RFC 768). */
     private static final int NO_CHECKSUM = 0;
 
     private AddressRewrite() {}
 
     /**
-     * Rewrites a packet or super-packet. One whose partial checksum is not where its protocol has it is dropped.
+     * Rewrites a packet or GSO packet. Drops it if its partial checksum is not at the checksum offset of its protocol.
      *
-     * @param packet what it is
-     * @param to what it becomes: addresses of the same IP version
+     * @param packet the packet's current addresses and ports
+     * @param to the new addresses and ports, of the same IP version
      */
     static void rewrite(PacketBatch batch, int index, Ends packet, Ends to) {
         Memory memory = batch.memory();
@@ -38,7 +38,7 @@ final class AddressRewrite {
         if (hasPorts(packet.protocol)) {
             writePorts(memory, transport, to);
             if (batch.isChecksumPartial(index)) {
-                // the sum over the pseudo-header, which has no ports, and not its complement
+                // A partial checksum is the uncomplemented sum of the pseudo-header, which contains no ports.
                 int at = batch.checksumAt(index);
                 memory.u16(at, ~InternetChecksum.update(~memory.u16(at) & 0xffff, before, after) & 0xffff);
                 return;
@@ -49,15 +49,15 @@ final class AddressRewrite {
         updateTransport(memory, transport, packet.protocol, before, after);
     }
 
-    /** Rewrites the addresses alone: of a fragment behind the first. */
+    /** Rewrites only the addresses, for a non-initial fragment, which has no transport header. */
     static void rewrite(PacketBatch batch, int index, Addresses to) {
         to.write(batch.memory(), batch.start(index));
     }
 
     /**
-     * Rewrites an ICMP error and the packet it quotes, of which there may be little more than the ports.
+     * Rewrites an ICMP error and the packet that it quotes. The quote may be truncated shortly after the ports.
      *
-     * @param quoteAt where the quoted IP header begins
+     * @param quoteAt the offset of the quoted IP header
      */
     static void rewriteError(
             PacketBatch batch, int index, Ends error, Addresses to, int quoteAt, Ends quoted, Ends quotedTo) {
@@ -109,7 +109,7 @@ final class AddressRewrite {
                         memory,
                         transport,
                         InternetChecksum.update(IcmpHeader.checksum(memory, transport), before, after));
-            default -> {} // ICMP of IPv4 has no pseudo-header
+            default -> {} // ICMPv4 has no pseudo-header.
         }
     }
 

@@ -6,14 +6,17 @@ import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 
-/** Source and destination of a packet, in {@link IpAddress}'s form. Reused from packet to packet. */
+/**
+ * The source and destination addresses of a packet, each as the two halves of an {@link IpAddress}. Mutable, and reused
+ * for every packet.
+ */
 final class Addresses {
     long sourceHigh;
     long sourceLow;
     long destinationHigh;
     long destinationLow;
 
-    /** Reads those of the IP header at {@code ip}. */
+    /** Reads the addresses from the IP header at offset {@code ip}. */
     void read(Memory memory, int ip) {
         if (IpHeader.version(memory, ip) == 4) {
             sourceHigh = 0;
@@ -28,7 +31,10 @@ final class Addresses {
         }
     }
 
-    /** Writes them into the IP header at {@code ip}, of the same version; IPv4's checksum with them. */
+    /**
+     * Writes the addresses into the IP header at offset {@code ip}, which must have the same IP version. Also updates
+     * the IPv4 header checksum.
+     */
     void write(Memory memory, int ip) {
         if (IpHeader.version(memory, ip) == 4) {
             Ipv4Header.setSource(memory, ip, (int) sourceLow);
@@ -63,7 +69,7 @@ final class Addresses {
         destinationLow = low;
     }
 
-    /** Their 16-bit words added up in one's complement, so that a checksum can be told how they changed. */
+    /** Returns the one's complement sum of the 16-bit words of both addresses, for incremental checksum updates. */
     int sum() {
         return OnesComplement.add(
                 OnesComplement.add(OnesComplement.fold(sourceHigh), OnesComplement.fold(sourceLow)),

@@ -9,27 +9,27 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An endpoint that stands behind a service. Immutable; each method returns a changed copy.
+ * An endpoint that receives traffic for a service. Immutable; the modifier methods return a copy.
  *
- * @param name the endpoint's name, unique among the service's backends on its node
- * @param addresses the endpoint's addresses: at least one, at most one of each IP version
- * @param node the name of the node it lives on
- * @param weight its share of new flows next to the other backends', 1 to {@value #MAX_WEIGHT}
- * @param state whether it gets new flows, and keeps old ones
- * @param drainUntilNanos when a draining backend's last flows are reset, by the clock that the data path is told the time by; without
- *     meaning in other states
+ * @param name the endpoint's name, unique among the service's backends on the same node
+ * @param addresses the endpoint's addresses: at least one, and at most one per IP version
+ * @param node the name of the node that hosts the endpoint
+ * @param weight the backend's share of new flows relative to the other backends, from 1 to {@value #MAX_WEIGHT}
+ * @param state the state, which determines whether the backend receives new flows and keeps existing ones
+ * @param drainUntilNanos the time at which the remaining flows of a draining backend are reset, on the data path's
+ *     monotonic clock; ignored in other states
  */
 public record Backend(
         String name, List<IpAddress> addresses, String node, int weight, State state, long drainUntilNanos) {
     public static final int MAX_WEIGHT = 100;
 
-    /** What a backend is good for. */
+    /** The health state of a backend. */
     public enum State {
-        /** Gets new flows. */
+        /** The backend receives new flows. */
         HEALTHY,
-        /** Gets no new flows, but keeps those it has until its deadline. */
+        /** The backend receives no new flows, but keeps its existing flows until the drain deadline. */
         DRAINING,
-        /** Gets nothing: its TCP flows are reset, others go to another backend. */
+        /** The backend receives no traffic. Its TCP flows are reset, and its other flows move to another backend. */
         UNHEALTHY
     }
 
@@ -38,17 +38,19 @@ public record Backend(
         LegalName.check("node", node);
         addresses = Service.checkAddresses("backend \"" + name + "\"", addresses);
         if (addresses.isEmpty()) {
-            throw new IllegalArgumentException("backend \"" + name + "\" has no address: give it one or two");
+            throw new IllegalArgumentException(
+                    "backend \"" + name + "\" has no address: expected an IPv4 address, an IPv6 address, or both");
         }
         if (weight < 1 || weight > MAX_WEIGHT) {
             throw new IllegalArgumentException(
-                    "backend \"" + name + "\": weight " + weight + ": allowed are 1 to " + MAX_WEIGHT);
+                    "invalid weight " + weight + " for backend \"" + name + "\": expected 1 to " + MAX_WEIGHT);
         }
     }
 
     /**
-     * Finds out which backends can stand behind one service, asked for one after the other: those of one name need different nodes and addresses, as where
-     * several nodes run the same file.
+     * Returns a stateful filter that accepts a backend unless it conflicts with one that was tested earlier. Backends
+     * of one service may share a name only if they have different nodes and different addresses, as when several nodes
+     * use the same configuration file.
      */
     public static Predicate<Backend> distinct() {
         var nodes = new HashSet<List<String>>();
@@ -57,7 +59,7 @@ public record Backend(
                 && places.computeIfAbsent(backend.name, _ -> new HashSet<>()).add(backend.addresses);
     }
 
-    /** A healthy backend with weight 1. */
+    /** Returns a healthy backend with weight 1. */
     public static Backend of(String name, String node, IpAddress... addresses) {
         return new Backend(name, List.of(addresses), node, 1, State.HEALTHY, 0);
     }
@@ -70,7 +72,7 @@ public record Backend(
         return new Backend(name, addresses, node, weight, State.HEALTHY, 0);
     }
 
-    /** No new flows from now on; those that are left at the deadline are reset. */
+    /** Returns a draining copy, which receives no new flows. Flows that remain at the deadline are reset. */
     public Backend draining(long deadlineNanos) {
         return new Backend(name, addresses, node, weight, State.DRAINING, deadlineNanos);
     }
@@ -79,7 +81,7 @@ public record Backend(
         return new Backend(name, addresses, node, weight, State.UNHEALTHY, 0);
     }
 
-    /** Its address of one IP version; null if it has none. */
+    /** Returns the backend's address of the given IP version, or null if it has none. */
     public @Nullable IpAddress address(boolean ipv4) {
         return Service.ofVersion(addresses, ipv4);
     }

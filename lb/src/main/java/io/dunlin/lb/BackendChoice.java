@@ -6,16 +6,16 @@ import java.util.HashSet;
 import java.util.PriorityQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Which of several backends a new flow goes to. Any thread; allocates nothing. */
+/** Selects the backend for a new flow. Thread-safe and allocation-free. */
 sealed interface BackendChoice {
-    /** The chosen one's index, given the client's address. */
+    /** Returns the index of the selected candidate for the given client address. */
     int choose(long clientHigh, long clientLow);
 
     /**
-     * The choice that a service asked for.
+     * Returns the selector that implements a strategy.
      *
-     * @param candidates at least one
-     * @param cursor the service's own, so that turns go on where they were when backends come and go
+     * @param candidates the eligible backends; must not be empty
+     * @param cursor the service's round-robin counter, which preserves the position when backends are added or removed
      */
     static BackendChoice of(Strategy strategy, Member[] candidates, AtomicLong cursor) {
         return switch (strategy) {
@@ -25,7 +25,10 @@ sealed interface BackendChoice {
         };
     }
 
-    /** In turns. The cursor is the one thing workers share, so that the counts are exact whoever asks. */
+    /**
+     * Weighted round robin. All workers share the cursor, and nothing else, so the distribution is exact across
+     * workers.
+     */
     final class RoundRobin implements BackendChoice {
         private final int[] turns;
         private final AtomicLong cursor;
@@ -41,7 +44,10 @@ sealed interface BackendChoice {
         }
     }
 
-    /** Fewest flows for its weight. Among equals the turn decides: a rush of flows would else begin with the first on every node. */
+    /**
+     * Selects the backend with the fewest flows relative to its weight. Ties are broken in round-robin order; otherwise
+     * every node would send the start of a burst to the first backend.
+     */
     final class LeastFlows implements BackendChoice {
         private final Member[] candidates;
         private final AtomicLong cursor;
@@ -71,9 +77,10 @@ sealed interface BackendChoice {
     }
 
     /**
-     * Rendezvous hashing (Thaler and Ravishankar 1998): each candidate draws a number from its name and the client's address, and the
-     * highest wins; by weight as -w / ln(u). Candidates of one name draw from their nodes' names as well. Costs a hash for each candidate
-     * of a new flow, where a Maglev table would cost 100 entries of memory for each candidate of a service.
+     * Rendezvous hashing (Thaler and Ravishankar 1998). Each candidate is scored by hashing its name with the client's
+     * address, and the highest score wins; the weighted score is -w / ln(u). Candidates that share a name also hash
+     * their node name. This costs one hash per candidate for each new flow, whereas a Maglev table would cost 100 table
+     * entries per candidate.
      */
     final class ClientHash implements BackendChoice {
         private final long[] names;
@@ -117,8 +124,9 @@ sealed interface BackendChoice {
     }
 
     /**
-     * One round: each candidate as often as its weight says, as far apart as can be. The k-th of w turns lies at (k + 1/2) / w of the
-     * round, and turns are taken in that order.
+     * Returns one round of the schedule, in which each candidate appears in proportion to its weight, spread as evenly
+     * as possible. The k-th of a candidate's w turns is placed at (k + 1/2) / w of the round, and the turns are sorted
+     * by that position.
      */
     private static int[] turns(Member[] candidates) {
         int divisor = 0;

@@ -13,21 +13,24 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage that brings packets for a VIP to a backend, and answers back to who asked:
- *
+ * The data path stage that translates packets for a VIP to a backend, and translates the replies back:
  * <pre>
  *   client:p → VIP:80         becomes   client:p → backend:8080     {@link #outbound}
  *   backend:8080 → client:p   becomes   VIP:80 → client:p           {@link #inbound}
  * </pre>
+ * The backend is selected on the first packet of a flow and stored in the {@link FlowTable}. All translation happens on
+ * the client's node. If the client and the backend are on the same node, both directions pass through
+ * {@link #outbound}. An ICMP error is translated according to the packet that it quotes, and a fragment according to
+ * the first fragment of its datagram.
  *
- * Which backend is chosen with a flow's first packet and kept in the {@link FlowTable}. It all happens on the client's node; where a client
- * and its backend share a node both directions come as {@link #outbound}. ICMP errors go the way of the packet they quote, and fragments that
- * of the first.
- *
- * <p>One for each worker, on its thread; what they share is in the flow table and the service table. Allocates nothing.
+ * <p>Not thread-safe: each worker has its own instance, and shared state is in the flow table and the service table.
+ * Allocation-free.
  */
 public final class Balancer {
-    /** Backends tried for a new flow: where another flow has the same ports at one, answers could not be told apart. */
+    /**
+     * The maximum number of backends tried for a new flow. A backend is skipped if it already has a flow with the same
+     * ports, because the replies would be indistinguishable.
+     */
     private static final int MAX_TRIES = 8;
 
     private static final int NONE = FlowShard.NONE;
@@ -44,23 +47,26 @@ public final class Balancer {
     private final FlowFetch fetch;
     private final Fragments fragments;
 
-    /** What became of a packet. */
+    /** The result of processing a packet. */
     public enum Verdict {
-        /** None of ours: it is as it was. */
+        /** The packet does not belong to a service and is unchanged. */
         PASSED,
-        /** It has other addresses now, and goes where its new destination is. */
+        /** The packet's addresses were rewritten; forward it to its new destination. */
         REWRITTEN,
-        /** It has become an answer, to be sent where it came from. */
+        /** The packet was replaced by a TCP RST or an ICMP error; return it to the sender. */
         ANSWERED,
-        /** It was dropped, or {@linkplain #isHeld held back}. */
+        /** The packet was dropped, or is a fragment that is being {@linkplain #isHeld held}. */
         DROPPED
     }
 
     /**
-     * @param flows all workers' one
-     * @param services published with release; read with acquire for each packet
-     * @param counters the worker's own
-     * @param mayAnswer whether one more ICMP error may be sent at a time: what bounds them
+     * Creates the balancer of one worker.
+     *
+     * @param flows the flow table shared by all workers
+     * @param services the current service table, published with release semantics and read with acquire semantics for
+     *     each packet
+     * @param counters the worker's counters
+     * @param mayAnswer the rate limiter for ICMP errors, which tests whether another may be sent at the given time
      */
     public Balancer(
             FlowTable flows, AtomicReference<ServiceTable> services, Counters counters, LongPredicate mayAnswer) {
@@ -74,37 +80,42 @@ public final class Balancer {
         fetch = new FlowFetch(flows, services);
     }
 
-    /** Whether the table has held so many flows that it is worth while to announce packets, which else does nothing. */
+    /**
+     * Returns whether the flow table has grown large enough for prefetching to pay off. Until then,
+     * {@link #expectOutbound} and {@link #expectInbound} do nothing.
+     */
     public boolean isLarge() {
         return flows.isLarge();
     }
 
     /**
-     * Announces a packet that {@link #outbound} will be called with soon, as it is now. Whoever announces a whole batch before the first of
-     * them has their flows fetched from memory together, and not one after the other. Nothing else depends on it.
+     * Requests a prefetch of the flow of a packet that will soon be passed, unchanged, to {@link #outbound}. Calling
+     * this for a whole batch before processing it overlaps the cache misses. This is only a performance hint.
      */
     public void expectOutbound(PacketBatch batch, int index, int vni) {
         fetch.expectOutbound(batch, index, vni);
     }
 
-    /** The same for {@link #inbound}. */
+    /** Requests a prefetch of the flow of a packet that will soon be passed, unchanged, to {@link #inbound}. */
     public void expectInbound(PacketBatch batch, int index, int vni) {
         fetch.expectInbound(batch, index, vni);
     }
 
     /**
-     * Whether the last packet was a fragment that came before the first of its packet. It is not dropped, and not to be sent either: when the first one
-     * comes, it is appended to that one's batch, to be checked and balanced like any other.
+     * Returns whether the last packet was a fragment that arrived before the first fragment of its datagram. Such a
+     * fragment is not dropped, but must not be sent yet. When the first fragment arrives, the held one is appended to
+     * the same batch, to be validated and balanced like any other packet.
      */
     public boolean isHeld() {
         return fragments.isHeld();
     }
 
     /**
-     * A packet or super-packet of an endpoint of this node, that passed IpCheck and whose source is the endpoint's own.
+     * Processes a packet or GSO packet sent by a local endpoint. The packet must have passed {@code IpCheck}, and its
+     * source address must belong to the endpoint.
      *
-     * @param vni the network it is sent in
-     * @param nowNanos monotonic
+     * @param vni the network in which the packet is sent
+     * @param nowNanos the current monotonic time
      */
     public Verdict outbound(PacketBatch batch, int index, int vni, long nowNanos) {
         fetch.run();
@@ -129,11 +140,12 @@ public final class Balancer {
     }
 
     /**
-     * A packet or super-packet for an endpoint of this node, that passed IpCheck: as it came, or better, to save a lookup for each, after its
-     * segments were joined. Also an ICMP error that this node itself has made for an endpoint.
+     * Processes a packet or GRO packet addressed to a local endpoint, including ICMP errors that this node generated.
+     * The packet must have passed {@code IpCheck}. Calling this after segments are coalesced saves one lookup per
+     * segment.
      *
-     * @param vni the network it came in
-     * @param nowNanos monotonic
+     * @param vni the network in which the packet arrived
+     * @param nowNanos the current monotonic time
      */
     public Verdict inbound(PacketBatch batch, int index, int vni, long nowNanos) {
         fetch.run();
@@ -159,13 +171,16 @@ public final class Balancer {
         return rewrite(batch, index, vni, nowNanos);
     }
 
-    /** Whether it is a SYN that asks for a connection. */
+    /** Returns whether the packet is an initial SYN. */
     private boolean isFirst(Memory memory) {
         int relevant = TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK | TcpHeader.FLAG_RST | TcpHeader.FLAG_FIN;
         return (TcpHeader.flags(memory, packet.transport) & relevant) == TcpHeader.FLAG_SYN;
     }
 
-    /** Finds the packet's flow, unless that has ended, and says in {@link #to} where the packet goes. */
+    /**
+     * Looks up the packet's flow and stores the translated addresses in {@link #to}. Returns false if there is no flow
+     * or it has expired.
+     */
     private boolean findFlow(PacketBatch batch, int index, VirtualService service, boolean begins, long nowNanos) {
         FlowShard shard = flows.shard(key);
         shard.lock();
@@ -174,7 +189,8 @@ public final class Balancer {
             if (record == NONE) {
                 return false;
             }
-            ServiceTable now = services.getAcquire(); // as new as the flow at the least
+            // Read under the lock, so the table is at least as recent as the flow.
+            ServiceTable now = services.getAcquire();
             if (hasEnded(shard, record, service, begins, now, nowNanos)) {
                 FlowTable.end(shard, record, now);
                 return false;
@@ -192,7 +208,7 @@ public final class Balancer {
         Memory records = shard.records();
         int at = FlowShard.at(record);
         return service.hasForgotten(records, at, nowNanos)
-                || begins && FlowRecord.state(records, at) == FlowState.CLOSED // a port that is used again
+                || begins && FlowRecord.state(records, at) == FlowState.CLOSED // The client is reusing the port.
                 || hasLost(service, FlowRecord.member(records, at), now, nowNanos);
     }
 
@@ -204,7 +220,7 @@ public final class Balancer {
         return member == null || member.isLost(nowNanos);
     }
 
-    /** Gives the packet's flow, which is not there, a backend. False if there is none for it. */
+    /** Selects a backend and creates a flow for the packet. Returns false if no backend is available. */
     private boolean openFlow(PacketBatch batch, int index, VirtualService service, long nowNanos) {
         boolean ipv4 = key.isIpv4();
         int target = packet.destinationPort;
@@ -220,7 +236,7 @@ public final class Balancer {
         try {
             ServiceTable now = services.getAcquire();
             int record = shard.findByService(key, service.id(), packet.destinationPort);
-            if (record == NONE) { // else another worker was faster
+            if (record == NONE) { // Otherwise another worker has just created the flow.
                 Member member = choose(shard, service, candidates, target, nowNanos, now);
                 if (member == null) {
                     return false;
@@ -273,12 +289,15 @@ public final class Balancer {
         if (key.protocol == IpProtocol.TCP) {
             TcpFlow.takeFromClient(batch, index, packet.transport, shard, record, service, ticks, now);
         } else {
-            // one side alone settles nothing
+            // Traffic in only one direction does not establish a flow.
             FlowRecord.setLastSeen(shard.records(), FlowShard.at(record), ticks);
         }
     }
 
-    /** Whether it is the answer of a backend to itself, which went to the VIP that it saw as the source. */
+    /**
+     * Returns whether the packet is the reply in a hairpin flow, and if so stores its translation in {@link #to}. The
+     * backend addresses such a reply to the VIP, which it saw as the source.
+     */
     private boolean answersHairpin(PacketBatch batch, int index, VirtualService service, int vni, long nowNanos) {
         Addresses from = packet.addresses;
         key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.destinationPort);
@@ -300,12 +319,18 @@ public final class Balancer {
         }
     }
 
-    /** Whether it is a SYN to what is no VIP, whose answers a flow may be about to rewrite. */
+    /**
+     * Returns whether the packet, which is not addressed to a VIP, is an initial SYN whose replies an existing flow
+     * might rewrite.
+     */
     private boolean opensDirectly(PacketBatch batch, Ends.Kind kind) {
         return kind == Ends.Kind.FLOW && packet.protocol == IpProtocol.TCP && isFirst(batch.memory()) && flows.isUsed();
     }
 
-    /** Whether the SYN's answers will come to the client as they are. If not, a connection through a VIP has the same ports. */
+    /**
+     * Returns whether replies to the SYN will reach the client unchanged. They will not if a connection through a VIP
+     * uses the same ports.
+     */
     private boolean passes(int vni, long nowNanos) {
         Addresses from = packet.addresses;
         key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.sourcePort);
@@ -348,7 +373,10 @@ public final class Balancer {
         return flows.mayBeBackend(packet.addresses.sourceHigh, packet.addresses.sourceLow);
     }
 
-    /** Leaves a packet as it is, and its other fragments with it: what else a backend sends is no answer of the service's. */
+    /**
+     * Passes a packet, and any later fragments of it, unchanged. Not everything that a backend sends is a reply from
+     * the service.
+     */
     private Verdict pass(PacketBatch batch, int index, int vni, long nowNanos) {
         if (mayBeBackends()) {
             fragments.lead(batch, index, vni, packet.addresses, packet.addresses, nowNanos);
@@ -366,7 +394,8 @@ public final class Balancer {
             if (record == NONE) {
                 return false;
             }
-            ServiceTable now = services.getAcquire(); // as new as the flow at the least
+            // Read under the lock, so the table is at least as recent as the flow.
+            ServiceTable now = services.getAcquire();
             int at = FlowShard.at(record);
             VirtualService service = now.virtualService(FlowRecord.service(shard.records(), at));
             boolean ipv4 = key.isIpv4();
@@ -408,7 +437,7 @@ public final class Balancer {
 
     private Verdict reset(PacketBatch batch, int index, DropReason reason) {
         if (TcpReset.answer(batch, index, packet, to)) {
-            counters.drop(reason); // the packet; what lives on in its slot is the answer
+            counters.drop(reason); // Counts the original packet, whose slot is reused for the RST.
             return Verdict.ANSWERED;
         }
         return drop(batch, index, reason);

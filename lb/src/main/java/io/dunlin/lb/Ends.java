@@ -11,25 +11,28 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Between whom a packet travels: addresses, protocol and ports. A ping has one port, on the side that asks: its identifier. Reused from
- * packet to packet.
+ * The five-tuple of a packet: addresses, protocol and ports. For ICMP echo, the identifier serves as the requester's
+ * port and the other port is 0. Mutable, and reused for every packet.
  */
 final class Ends {
-    /** What a packet is to services. */
+    /** The classification of a packet for load balancing. */
     enum Kind {
-        /** TCP, UDP or a ping: it has ports. */
+        /** A packet with ports: TCP, UDP or ICMP echo. */
         FLOW,
-        /** An ICMP error, which quotes a packet that was on its way in the other direction. */
+        /** An ICMP error, which quotes a packet that was sent in the opposite direction. */
         ERROR,
-        /** A fragment behind the first. */
+        /** A non-initial fragment. */
         FRAGMENT,
-        /** Something without ports. */
+        /** Any other packet, which has no ports. */
         OTHER
     }
 
-    /** As many extension headers as IpCheck lets pass. */
+    /** The maximum number of IPv6 extension headers, the same as in {@code IpCheck}. */
     private static final int MAX_EXTENSIONS = 8;
-    /** Bytes of a transport header that an ICMP error quotes at the least (RFC 792): its ports, or a ping's identifier. */
+    /**
+     * The minimum number of transport header bytes that an ICMP error quotes (RFC 792). They contain the ports or the
+     * echo identifier.
+     */
     private static final int QUOTED = 8;
 
     final Addresses addresses = new Addresses();
@@ -38,7 +41,7 @@ final class Ends {
     int sourcePort;
     int destinationPort;
 
-    /** Reads a packet that passed IpCheck. */
+    /** Reads the tuple of a packet that passed {@code IpCheck}, and classifies the packet. */
     Kind read(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         addresses.read(memory, batch.start(index));
@@ -48,12 +51,12 @@ final class Ends {
     }
 
     /**
-     * Reads what an ICMP error quotes, of which nothing was proven.
+     * Reads the tuple of the packet quoted in an ICMP error. The quote has not been validated.
      *
-     * @param ip where the quote begins
-     * @param end where the error ends
-     * @param version of the error's own IP header
-     * @return whether there is a packet with ports
+     * @param ip the offset of the quoted IP header
+     * @param end the end offset of the ICMP error
+     * @param version the IP version of the ICMP error itself
+     * @return whether the quote is a packet with ports
      */
     boolean readQuote(Memory memory, int ip, int end, int version) {
         boolean begins = end - ip >= (version == 4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH)
@@ -121,7 +124,7 @@ final class Ends {
         return Kind.FLOW;
     }
 
-    /** Becomes the way back of another. */
+    /** Sets this tuple to the reverse direction of {@code other}. */
     void turn(Ends other) {
         addresses.source(other.addresses.destinationHigh, other.addresses.destinationLow);
         addresses.destination(other.addresses.sourceHigh, other.addresses.sourceLow);
@@ -129,7 +132,10 @@ final class Ends {
         destinationPort = other.sourcePort;
     }
 
-    /** Becomes what a client's packet has when it goes to the backend of its flow. The shard is locked. */
+    /**
+     * Sets this tuple to the translation of a client's packet for the backend of its flow. The caller must hold the
+     * shard's lock.
+     */
     void toBackend(Ends fromClient, FlowShard shard, int record) {
         Memory records = shard.records();
         int at = FlowShard.at(record);

@@ -3,8 +3,8 @@ package io.dunlin.lb;
 import java.time.Duration;
 
 /**
- * The time that flows are stamped with: nanoseconds by 2^20, about a millisecond, in 32 bits. It wraps after seven weeks, so only
- * differences mean anything, and no timeout comes near.
+ * The clock for flow timestamps: 32-bit ticks of 2^20 ns, about one millisecond each. It wraps after seven weeks, so
+ * only differences are meaningful. All timeouts are much shorter than that.
  */
 final class FlowClock {
     private static final int SHIFT = 20;
@@ -19,9 +19,9 @@ final class FlowClock {
         return (int) (duration.toNanos() >> SHIFT);
     }
 
-    /** {@link FlowTimeouts} in ticks. */
+    /** The values of {@link FlowTimeouts}, converted to ticks. */
     record Timeouts(int established, int opening, int halfClosed, int closed, int udp, int echo) {
-        /** Of nearly all services, which so share one that is always near the processor. */
+        /** The default timeouts. Nearly all services share this instance, so it stays in the CPU cache. */
         private static final Timeouts DEFAULT = convert(FlowTimeouts.DEFAULT);
 
         static Timeouts of(FlowTimeouts timeouts) {

@@ -5,15 +5,19 @@ import io.dunlin.vxlan.wire.Memory;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Brings the records of flows that are about to be looked up near the processor, many at once. Each record of a large table has to be waited
- * for, and a processor that waits goes on with what comes next for some three hundred instructions: hardly more than one lookup. Here next to
- * nothing lies between one record and the following, so many are waited for together: with a million flows a lookup takes 0.6 of the time
+ * Prefetches the records of flows that are about to be looked up. In a large table each record is a cache miss, and the
+ * CPU executes only about 300 instructions past a miss, little more than one lookup. This class loads the records back
+ * to back, so that their misses overlap. With a million flows, that reduces the lookup time to 0.6 of the original
  * ({@code FlowTableBenchmark}).
  *
- * <p>Nothing is locked: what it reads may be changing, and decides nothing. One for each worker.
+ * <p>No lock is taken: the data may change concurrently, but no decision depends on it. Each worker has its own
+ * instance.
  */
 final class FlowFetch {
-    /** Beyond, the first would be gone from the processor's nearest cache before they are used. */
+    /**
+     * The maximum number of records prefetched at once. With more, the first would be evicted from the L1 cache before
+     * they are used.
+     */
     private static final int MANY = 64;
 
     private final FlowTable flows;
@@ -27,7 +31,7 @@ final class FlowFetch {
     private final int[] at = new int[MANY];
     private int count;
 
-    /** Without it the compiler would see that nobody needs what is read. */
+    /** Receives the loaded values, so that the JIT compiler cannot eliminate the loads. */
     @SuppressWarnings("unused")
     private int read;
 
@@ -37,7 +41,7 @@ final class FlowFetch {
         key = flows.newKey();
     }
 
-    /** The flow of a packet that passed IpCheck, from an endpoint of this node. */
+    /** Queues a prefetch for a packet from a local endpoint. The packet must have passed {@code IpCheck}. */
     void expectOutbound(PacketBatch batch, int index, int vni) {
         if (!flows.isLarge() || packet.read(batch, index) != Ends.Kind.FLOW) {
             return;
@@ -50,7 +54,7 @@ final class FlowFetch {
         }
     }
 
-    /** The flow of a packet that passed IpCheck, for an endpoint of this node. */
+    /** Queues a prefetch for a packet to a local endpoint. The packet must have passed {@code IpCheck}. */
     void expectInbound(PacketBatch batch, int index, int vni) {
         if (flows.isLarge() && packet.read(batch, index) == Ends.Kind.FLOW) {
             add(fromBackend(vni));
@@ -70,7 +74,7 @@ final class FlowFetch {
         }
     }
 
-    /** Fetches those that were added since the last time, if any. */
+    /** Loads the records queued since the last call, if any. */
     void run() {
         if (count == 0) {
             return;

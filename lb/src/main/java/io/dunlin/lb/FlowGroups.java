@@ -3,19 +3,23 @@ package io.dunlin.lb;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * The records of a shard, each where its client's hash says: in a group of {@value #SIZE}, beside which lies a tag of 8 bits of the hash for
- * each. So a lookup reads the tags of a group, which are few enough to stay near the processor, and then the one record that it is about: one
- * wait for memory, where an index that names records costs two. A record whose group is full is a <em>stray</em>: it lies where there is room,
- * in a group behind that of the last stray, and has no tag that anybody would look for.
+ * The flow records of a shard, placed by the hash of the client in groups of {@value #SIZE}. Each record has an 8-bit
+ * tag taken from the hash. A lookup reads the group's tags, which are compact enough to stay in the CPU cache, and then
+ * only the matching record. That costs one cache miss, whereas a separate index would cost two. A record whose group is
+ * full is a <em>stray</em>: it is stored in the next group with free space after that of the previous stray, with a tag
+ * that no lookup matches.
  *
- * <p>Rejected: to probe the next group, as other tables of groups do, or to put strays there. Here the hash knows the client alone, so that both
- * directions find one record, and a client that talks to a thousand services from one port would fill sixty groups in a row: the flows of
- * other clients there would be strays as well, and each more of its own would go past all of them. Guarded by its shard.
+ * <p>Probing the adjacent group, as other grouped hash tables do, or storing strays there would not work well. The hash
+ * covers only the client, so that both directions find the same record, and a client that contacts a thousand services
+ * from one port would fill sixty consecutive groups. Other clients' flows in those groups would become strays too, and
+ * each new flow of that client would have to scan all of them.
+ *
+ * <p>Guarded by the shard's lock.
  */
 final class FlowGroups {
     private static final int SIZE = 16;
 
-    /** Tags below are no part of a hash. */
+    /** The lowest tag derived from a hash. Lower values are reserved. */
     private static final int FIRST_TAG = 2;
 
     private static final int FREE = 0;
@@ -24,21 +28,23 @@ final class FlowGroups {
     private static final long LOWEST_BITS = 0x0101_0101_0101_0101L;
     private static final long HIGHEST_BITS = 0x8080_8080_8080_8080L;
 
-    /** The last of a group's records, as a set. */
+    /** The bit set that contains only the last record of a group. */
     private static final long LAST = 1L << 60;
 
     private final int count;
-    /** Two for each group, of eight tags each. */
+    /** The tags: two words per group, with eight tags per word. */
     private final long[] tags;
 
     private final Memory records;
 
-    /** The group of the last stray. */
+    /** The group that received the most recent stray. */
     private int strays;
 
     /**
-     * @param count of groups
-     * @throws OutOfMemoryError there is no memory for so many
+     * Allocates empty groups.
+     *
+     * @param count the number of groups
+     * @throws OutOfMemoryError if the groups cannot be allocated
      */
     FlowGroups(int count, FlowMemory memory) {
         this.count = count;
@@ -46,7 +52,7 @@ final class FlowGroups {
         records = memory.allocate(count * SIZE * FlowRecord.BYTES);
     }
 
-    /** Groups for as many records that few of them are strays. */
+    /** Returns the number of groups needed to hold the given number of records with few strays. */
     static int countFor(int records) {
         return (records + SIZE - 1) / SIZE * 4 / 3 + 1;
     }
@@ -55,12 +61,12 @@ final class FlowGroups {
         return count;
     }
 
-    /** Records that are so many that there would soon be many strays. */
+    /** Returns the number of records above which strays become frequent. */
     int enough() {
         return capacity() / 4 * 3;
     }
 
-    /** Places for records. */
+    /** Returns the number of record slots. */
     int capacity() {
         return count * SIZE;
     }
@@ -69,31 +75,35 @@ final class FlowGroups {
         return records;
     }
 
-    /** The group that a hash belongs to. */
+    /** Returns the home group of a hash. */
     int group(long hash) {
         return (int) ((hash >>> 8 & 0xffff_ffffL) * count >>> 32);
     }
 
     /**
-     * The records of a group that may have the hash, as a set for {@link #first}: all that do and are no strays, and few others.
+     * Returns the group's records whose tag matches the hash, as a bit set for {@link #first}. The set contains every
+     * match that is not a stray, and may contain a few false positives.
      */
     long candidates(int group, long hash) {
         return tagged(group, tag(hash));
     }
 
-    /** The record that most likely has the hash; any other of its group if none has. */
+    /** Returns the record that most likely has the hash, or an arbitrary record of its group if no tag matches. */
     int likely(long hash) {
         int group = group(hash);
         return first(group, candidates(group, hash) | LAST);
     }
 
-    /** The first record of a set; {@code set & set - 1} are the others. */
+    /** Returns the first record of a bit set. The remaining records are {@code set & set - 1}. */
     static int first(int group, long set) {
         int bit = Long.numberOfTrailingZeros(set);
         return group * SIZE + (bit >>> 3) + ((bit & 4) << 1);
     }
 
-    /** A free place for a record, which is taken then: in the hash's group if it has one. There must be one. */
+    /**
+     * Claims a free slot, in the hash's home group if possible, and returns its record number. At least one slot must
+     * be free.
+     */
     int take(long hash) {
         int group = group(hash);
         long free = tagged(group, FREE);
@@ -123,7 +133,10 @@ final class FlowGroups {
         return Math.max((int) hash & 0xff, FIRST_TAG);
     }
 
-    /** Bit 8 n of the result is the group's record n, bit 8 n + 4 is record 8 + n. Where a tag is found, others behind it may seem to be. */
+    /**
+     * Returns the bit set of the group's records with the given tag. Bit 8n represents record n, and bit 8n + 4
+     * represents record 8 + n. Records that follow a match may be false positives.
+     */
     private long tagged(int group, int tag) {
         long pattern = tag * LOWEST_BITS;
         return zeroBytes(tags[2 * group] ^ pattern) >>> 7 | zeroBytes(tags[2 * group + 1] ^ pattern) >>> 3;

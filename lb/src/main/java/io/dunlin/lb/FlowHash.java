@@ -1,6 +1,9 @@
 package io.dunlin.lb;
 
-/** Mixing of 64-bit words, every bit of which counts (the finalizer of MurmurHash3 after each). */
+/**
+ * Mixes 64-bit words so that every input bit affects the result, by applying a MurmurHash3-style finalizer after each
+ * word.
+ */
 final class FlowHash {
     private FlowHash() {}
 

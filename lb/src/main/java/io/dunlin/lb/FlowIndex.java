@@ -1,11 +1,12 @@
 package io.dunlin.lb;
 
 /**
- * A hash index of flow records: open addressing, probed linearly, at most half full while there is memory. A slot holds a record's hash and its number, so that
- * records are looked at only where all 32 bits of the hash agree, and neither growing nor removing looks at any. Guarded by its shard.
+ * A hash index of flow records that uses open addressing with linear probing. It stays at most half full as long as
+ * memory is available. A slot stores the hash and the number of a record, so a record is read only if all 32 hash bits
+ * match, and never during growth or removal. Guarded by the shard's lock.
  */
 final class FlowIndex {
-    /** No slot. */
+    /** The slot number that means "not found". */
     static final int NONE = -1;
 
     private static final int FIRST_SLOTS = 16;
@@ -14,7 +15,11 @@ final class FlowIndex {
     private long[] slots;
     private int size;
 
-    /** @throws OutOfMemoryError there is no memory for the first slots */
+    /**
+     * Creates an empty index.
+     *
+     * @throws OutOfMemoryError if the initial slots cannot be allocated
+     */
     FlowIndex(FlowMemory memory) {
         this.memory = memory;
         this.slots = memory.allocateWords(FIRST_SLOTS);
@@ -24,12 +29,15 @@ final class FlowIndex {
         return size == 0;
     }
 
-    /** Where to begin looking for a hash. */
+    /** Returns the slot at which probing for a hash starts. */
     int begin(int hash) {
         return hash & slots.length - 1;
     }
 
-    /** The first slot from {@code at} on that has the hash; {@link #NONE} if there is none before the next free one. */
+    /**
+     * Returns the first slot at or after {@code at} that has the hash, or {@link #NONE} if a free slot is reached
+     * first.
+     */
     int find(int hash, int at) {
         int mask = slots.length - 1;
         for (int slot = at & mask; ; slot = slot + 1 & mask) {
@@ -43,15 +51,15 @@ final class FlowIndex {
         }
     }
 
-    /** The number of the record in a slot that is taken. */
+    /** Returns the record number stored in an occupied slot. */
     int record(int slot) {
         return (int) slots[slot] - 1;
     }
 
     /**
-     * Grows if it is half full.
+     * Grows the index if it is half full.
      *
-     * @throws OutOfMemoryError there is no memory; it is as it was
+     * @throws OutOfMemoryError if it cannot grow; the index is then unchanged
      */
     void makeRoom() {
         if (size >= slots.length / 2) {
@@ -59,25 +67,28 @@ final class FlowIndex {
         }
     }
 
-    /** Whether so few slots are free that nothing is to be added: looking for what is not there ends at a free one. */
+    /**
+     * Returns whether the index is too full to accept another entry. Free slots must remain, because they terminate
+     * unsuccessful lookups.
+     */
     boolean isCrowded() {
         return size >= slots.length / 8 * 7;
     }
 
-    /** It must not be {@linkplain #isCrowded crowded}. */
+    /** Adds an entry. The index must not be {@linkplain #isCrowded crowded}. */
     void add(int hash, int record) {
         size++;
         put((long) hash << 32 | record + 1);
     }
 
-    /** @param record is there */
+    /** Removes the entry of a record, which must be in the index. */
     void remove(int hash, int record) {
         int mask = slots.length - 1;
         int hole = find(hash, begin(hash));
         while (record(hole) != record) {
             hole = find(hash, hole + 1);
         }
-        // What was probed past it moves up, so that no tombstones are needed.
+        // Shift later entries of the probe sequence back, so that no tombstones are needed.
         for (int next = hole + 1 & mask; slots[next] != 0; next = next + 1 & mask) {
             int home = begin((int) (slots[next] >>> 32));
             if ((next - home & mask) >= (next - hole & mask)) {

@@ -2,14 +2,17 @@ package io.dunlin.lb;
 
 import io.dunlin.vxlan.wire.IpAddress;
 
-/** The client's end of a flow: what packets of both directions show, and so what a flow is looked up by first. Reused from packet to packet. */
+/**
+ * The client side of a flow. It appears in the packets of both directions, so it is the primary lookup key. Mutable,
+ * and reused for every packet.
+ */
 final class FlowKey {
     int vni;
     int protocol;
     long clientHigh;
     long clientLow;
     int clientPort;
-    /** What both directions agree on. */
+    /** The hash of the key, which is the same for both directions. */
     long hash;
 
     private final long seed;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
-/** Where the parts of a flow table get room for their records and for the indexes of those, and whether they may ask for more. Any thread. */
+/** Allocates the records and indexes of a flow table's shards, and backs off after an allocation fails. Thread-safe. */
 final class FlowMemory {
     static final Duration PAUSE = Duration.ofMinutes(1);
 
@@ -17,20 +17,21 @@ final class FlowMemory {
     private final Refusals ofWords = new Refusals();
 
     /**
-     * Before a JVM refuses memory it collects garbage, and waits for half a second if it is direct memory; whoever asks holds its part meanwhile.
-     * So once one part was refused, none asks for a while.
+     * Tracks failed allocations. Before the JVM fails an allocation it runs the garbage collector, and for direct
+     * memory it also waits half a second, all while the caller holds a shard's lock. After one failure, therefore, no
+     * shard allocates for a while.
      */
     static final class Refusals {
         private final AtomicLong count = new AtomicLong();
         private volatile boolean isRefused;
         private volatile int refusedTicks;
 
-        /** Whether it is worth while to ask for more. */
+        /** Returns whether an allocation may be attempted, that is, whether no backoff is in effect. */
         boolean allow(int ticks) {
             return !isRefused || ticks - refusedTicks >= PAUSE_TICKS;
         }
 
-        /** A part could not grow. */
+        /** Records that a shard failed to grow, and starts the backoff. */
         void add(int ticks) {
             refusedTicks = ticks;
             isRefused = true;
@@ -39,32 +40,41 @@ final class FlowMemory {
     }
 
     /**
-     * Both give zeros, by their number, and throw {@link OutOfMemoryError} if they have no more.
+     * Creates an instance from two allocators. Each takes a size and returns zeroed memory, or throws
+     * {@link OutOfMemoryError}.
      *
-     * @param records of bytes, off the heap
-     * @param words on the heap
+     * @param records the allocator of off-heap bytes
+     * @param words the allocator of heap arrays
      */
     FlowMemory(IntFunction<Memory> records, IntFunction<long[]> words) {
         this.records = records;
         this.words = words;
     }
 
-    /** @throws OutOfMemoryError there is no more */
+    /**
+     * Allocates zeroed off-heap memory for records.
+     *
+     * @throws OutOfMemoryError if the memory is exhausted
+     */
     Memory allocate(int bytes) {
         return records.apply(bytes);
     }
 
-    /** @throws OutOfMemoryError there is no more */
+    /**
+     * Allocates a zeroed array on the heap.
+     *
+     * @throws OutOfMemoryError if the heap is exhausted
+     */
     long[] allocateWords(int count) {
         return words.apply(count);
     }
 
-    /** Of memory for more records. */
+    /** Returns the failures to allocate records. */
     Refusals ofRecords() {
         return ofRecords;
     }
 
-    /** Of memory to find more of the records that there are. */
+    /** Returns the failures to allocate indexes for existing records. */
     Refusals ofWords() {
         return ofWords;
     }

@@ -3,10 +3,10 @@ package io.dunlin.lb;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * One flow in one cache line, as eight words in the host's order. As the client and the backend see it:
- *
+ * The layout of a flow record: eight words in native byte order, which fill one cache line.
  * <pre>
  *   client:clientPort → VIP:vipPort          becomes   client:clientPort → backend:backendPort
+ *
  *    0  client
  *   16  backend
  *   32  service (32 bits)  clientPort (16)  vipPort (16)
@@ -14,12 +14,11 @@ import io.dunlin.vxlan.wire.Memory;
  *   48  member (32)  last seen (32)
  *   56  to client (32)  to backend (32)
  * </pre>
+ * A hairpin flow goes from a backend to itself. Its source address is rewritten to the VIP, because the backend would
+ * otherwise reply to itself directly.
  *
- * A hairpin is a flow of a backend to itself: it would take its own address as the source for an answer to itself, so it sees the VIP
- * there.
- *
- * <p>In words, as to compare a flow with a packet's should take few instructions: what the processor does while it waits for one record is to
- * begin with the next, and it looks ahead some three hundred.
+ * <p>Fields are packed into words so that comparing a record with a packet takes few instructions. The CPU executes
+ * about 300 instructions past a cache miss, so a short comparison lets it start loading the next record.
  */
 final class FlowRecord {
     static final int BYTES = 64;
@@ -54,7 +53,7 @@ final class FlowRecord {
         memory.hostI64(at + SEQUENCES, 0);
     }
 
-    /** Sets {@code key} to that of a record. */
+    /** Sets {@code key} to the key of a record, and returns it. */
     static FlowKey key(Memory memory, int at, FlowKey key) {
         return key.set(
                 vni(memory, at),
@@ -112,7 +111,7 @@ final class FlowRecord {
         memory.hostI64(at + BACK, memory.hostI64(at + BACK) & ~0xffffL | state);
     }
 
-    /** In ticks. */
+    /** Returns the time of the flow's last packet, in ticks. */
     static int lastSeen(Memory memory, int at) {
         return (int) memory.hostI64(at + USE);
     }
@@ -121,7 +120,7 @@ final class FlowRecord {
         memory.hostI64(at + USE, words(member(memory, at), ticks));
     }
 
-    /** TCP: the sequence number that follows all the client was sent, which a RST to it has to carry (RFC 5961). */
+    /** Returns the next TCP sequence number toward the client, which a RST to the client must carry (RFC 5961). */
     static int toClient(Memory memory, int at) {
         return high(memory.hostI64(at + SEQUENCES));
     }
@@ -130,7 +129,7 @@ final class FlowRecord {
         memory.hostI64(at + SEQUENCES, words(sequence, toBackend(memory, at)));
     }
 
-    /** TCP: the same for the backend. */
+    /** Returns the next TCP sequence number toward the backend, which a RST to the backend must carry. */
     static int toBackend(Memory memory, int at) {
         return (int) memory.hostI64(at + SEQUENCES);
     }
@@ -147,7 +146,10 @@ final class FlowRecord {
         return memory.hostI64(at + BACK) < 0;
     }
 
-    /** Whether it is the client's flow to that port of a service. The VNI need not be looked at: a service's number is its network's alone. */
+    /**
+     * Returns whether the record is the client's flow to the given service port. The VNI is not compared, because a
+     * service ID belongs to only one network.
+     */
     static boolean isOf(Memory memory, int at, FlowKey key, int service, int vipPort) {
         return memory.hostI64(at + CLIENT_LOW) == key.clientLow
                 && memory.hostI64(at + FRONT) == front(key, service, vipPort)
@@ -155,7 +157,7 @@ final class FlowRecord {
                 && protocol(memory.hostI64(at + BACK)) == key.protocol;
     }
 
-    /** Whether it is the client's flow with that port of a backend. */
+    /** Returns whether the record is the client's flow with the given backend address and port. */
     static boolean isWith(
             Memory memory, int at, FlowKey key, long backendHigh, long backendLow, int backendPort, boolean hairpin) {
         return memory.hostI64(at + CLIENT_LOW) == key.clientLow
@@ -170,7 +172,7 @@ final class FlowRecord {
         return words(service, key.clientPort << 16 | vipPort);
     }
 
-    /** All of its word but the state. */
+    /** Returns the {@code BACK} word without its state field. */
     private static long back(FlowKey key, int backendPort, boolean hairpin) {
         int network = key.vni | key.protocol << PROTOCOL_SHIFT | (hairpin ? HAIRPIN : 0);
         return (long) network << 16 | backendPort;

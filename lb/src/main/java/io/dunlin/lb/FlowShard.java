@@ -5,22 +5,24 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * The flows of one part of all clients. Whoever uses it has it {@linkplain #lock locked}.
+ * One shard of the flow table, which holds the flows of a subset of the clients. Callers must hold its
+ * {@linkplain #lock lock}.
  *
- * <p>It has room for a number of <em>settled</em> flows, which both sides have taken part in, and beside it for some that are opening. One
- * that opens takes a free place, or that of the one that has been opening longest: never that of a settled one, so that no flood of SYNs
- * ends a connection. One that settles where there is no room takes the place of the least useful of a few.
+ * <p>A shard has one capacity for <em>settled</em> flows, which have seen traffic in both directions, and a small
+ * additional capacity for opening flows. A new flow takes a free slot or evicts the oldest opening flow. It never
+ * evicts a settled flow, so a SYN flood cannot break established connections. If a flow settles while the shard is
+ * full, it evicts the least useful flow of a small sample.
  *
- * <p>It grows as flows come. Where there is no memory to grow, there is no room for more than it has.
+ * <p>The shard grows on demand. If it cannot allocate memory, it is limited to its current capacity.
  *
- * <p>A flow is looked for among the records of its client's {@linkplain FlowGroups group}, and where there are strays in an index of those
- * for each direction.
+ * <p>A lookup searches the client's {@linkplain FlowGroups group} first, and then the stray index for its direction, if
+ * there are strays.
  */
 final class FlowShard {
-    /** No record. */
+    /** The record number that means "not found". */
     static final int NONE = -1;
 
-    /** Records looked at to find one to evict. */
+    /** The number of records sampled to select one for eviction. */
     private static final int SAMPLE = 32;
 
     private static final int FIRST_GROUPS = 4;
@@ -35,10 +37,10 @@ final class FlowShard {
         }
     }
 
-    /** Tries before a thread lets another have its core, which may be the one that holds the lock. */
+    /** The number of spins before a waiting thread yields, possibly to the thread that holds the lock. */
     private static final int SPINS = 100;
 
-    @SuppressWarnings("unused") // by LOCKED
+    @SuppressWarnings("unused") // Accessed through LOCKED.
     private boolean locked;
 
     private final FlowKey moved;
@@ -46,7 +48,7 @@ final class FlowShard {
     private final int mostSettled;
     private final int mostRecords;
     private final int mostGroups;
-    /** Both are what was asked for, or as much as it has memory for. */
+    /** The effective limits, here and in {@code maxRecords}: the configured values, or lower ones if memory ran out. */
     private int maxSettled;
 
     private int maxRecords;
@@ -61,7 +63,11 @@ final class FlowShard {
     private long evictedOpening;
     private long evictedSettled;
 
-    /** @param seed of the keys it will see */
+    /**
+     * Creates an empty shard.
+     *
+     * @param seed the hash seed of the table's keys
+     */
     FlowShard(long seed, int maxSettled, int maxOpening, FlowMemory memory) {
         this.moved = new FlowKey(seed);
         this.memory = memory;
@@ -77,10 +83,10 @@ final class FlowShard {
     }
 
     /**
-     * Waits until nobody else has it. It is held for as long as a lookup takes; a monitor would cost a second atomic operation, and what the
-     * processor has begun of the next lookup.
+     * Acquires the shard's spin lock. The lock is held only for the duration of a lookup. A monitor would cost a second
+     * atomic operation, and would discard the CPU's speculative work on the next lookup.
      */
-    @SuppressWarnings("ThreadPriorityCheck") // nothing is right or wrong by it
+    @SuppressWarnings("ThreadPriorityCheck") // Correctness does not depend on the yield.
     void lock() {
         for (int spins = 0; !LOCKED.weakCompareAndSetAcquire(this, false, true); spins++) {
             if (spins < SPINS) {
@@ -92,20 +98,23 @@ final class FlowShard {
     }
 
     void unlock() {
-        LOCKED.setRelease(this, false); // pairs with lock()
+        LOCKED.setRelease(this, false); // Pairs with the acquire in lock().
     }
 
-    /** For {@link FlowFetch}, which does not lock it: what is reached through final fields alone is whole, if not the newest. */
+    /**
+     * Returns the groups, for {@link FlowFetch}, which does not take the lock. The result may be stale, but is safely
+     * published through its final fields.
+     */
     FlowGroups groups() {
         return groups;
     }
 
-    /** What {@link #at} counts in; another one after each {@link #insert}. */
+    /** Returns the memory that the offsets from {@link #at} refer to. Any {@link #insert} may replace it. */
     Memory records() {
         return groups.records();
     }
 
-    /** Where a record is in {@link #records}. */
+    /** Returns the offset of a record in {@link #records}. */
     static int at(int record) {
         return record * FlowRecord.BYTES;
     }
@@ -118,7 +127,7 @@ final class FlowShard {
         return settled;
     }
 
-    /** Numbers of records are below; each has another after it has grown. */
+    /** Returns the exclusive upper bound of record numbers. Records are renumbered when the shard grows. */
     int capacity() {
         return groups.capacity();
     }
@@ -131,7 +140,7 @@ final class FlowShard {
         return evictedSettled;
     }
 
-    /** The client's flow to a port of a service; {@link #NONE} if there is none. */
+    /** Returns the client's flow to a service port, or {@link #NONE}. */
     int findByService(FlowKey key, int service, int vipPort) {
         Memory records = groups.records();
         int group = groups.group(key.hash);
@@ -157,7 +166,7 @@ final class FlowShard {
         return NONE;
     }
 
-    /** The client's flow with a port of a backend; {@link #NONE} if there is none. */
+    /** Returns the client's flow with a backend address and port, or {@link #NONE}. */
     int findByBackend(FlowKey key, long backendHigh, long backendLow, int backendPort, boolean hairpin) {
         Memory records = groups.records();
         int group = groups.group(key.hash);
@@ -186,8 +195,8 @@ final class FlowShard {
     }
 
     /**
-     * Adds a flow that is not there, as one that opens, after the {@link #victimOfInsert} is gone; {@link #NONE} if it were a stray and there is
-     * no memory to find it by.
+     * Inserts a new flow in the opening state. The caller must first remove the {@link #victimOfInsert}. Returns the
+     * record, or {@link #NONE} if it would be a stray and there is no memory to index it.
      */
     int insert(FlowKey key, int service, int vipPort, Member member, int backendPort, int ticks) {
         if (size >= groups.enough() && groups.count() < mostGroups) {
@@ -207,7 +216,7 @@ final class FlowShard {
         return record;
     }
 
-    /** The flow that has to be removed before another can come; {@link #NONE} if there is room. */
+    /** Returns the flow to evict before another is inserted, or {@link #NONE} if there is free capacity. */
     int victimOfInsert() {
         if (size < maxRecords) {
             return NONE;
@@ -216,7 +225,7 @@ final class FlowShard {
         return opening.oldest();
     }
 
-    /** The flow that has to be removed before another can settle; {@link #NONE} if there is room. */
+    /** Returns the flow to evict before another settles, or {@link #NONE} if there is free capacity. */
     int victimOfSettling(int ticks) {
         if (settled < maxSettled) {
             return NONE;
@@ -247,7 +256,7 @@ final class FlowShard {
         return opening.contains(record);
     }
 
-    /** Both sides have taken part now. There must be room. */
+    /** Marks an opening flow as settled. There must be capacity for another settled flow. */
     void settle(int record) {
         opening.remove(record);
         settled++;
@@ -267,7 +276,7 @@ final class FlowShard {
         size--;
     }
 
-    /** To twice the size; or not at all, if there is no memory. */
+    /** Doubles the capacity, or keeps the current capacity if no memory is available. */
     private void grow(int ticks) {
         if (!memory.ofRecords().allow(ticks)) {
             stay();
@@ -286,7 +295,7 @@ final class FlowShard {
             moveAll(old, queue);
             maxSettled = mostSettled;
             maxRecords = mostRecords;
-        } catch (OutOfMemoryError e) { // a smaller table serves, a worker's thread that ends does not
+        } catch (OutOfMemoryError e) { // Continuing with a smaller table is better than losing the worker thread.
             groups = old;
             opening = queue;
             straysByService = byService;
@@ -296,7 +305,7 @@ final class FlowShard {
         }
     }
 
-    /** What settles has room for as much as is there by now; a sixteenth of all places is left for what opens. */
+    /** Lowers the limits to fit the current capacity, and reserves a sixteenth of the slots for opening flows. */
     private void stay() {
         maxSettled = Math.min(mostSettled, groups.enough());
         maxRecords = Math.min(mostRecords, groups.enough() + groups.capacity() / 16);
@@ -325,7 +334,10 @@ final class FlowShard {
         return record;
     }
 
-    /** Whether one more can be indexed. Where there is no memory to grow, indexes get crowded, but not full. */
+    /**
+     * Returns whether another stray can be indexed. An index that cannot grow fills beyond its usual load factor, but
+     * never completely.
+     */
     private boolean hasRoomForStray(int ticks) {
         if (memory.ofWords().allow(ticks)) {
             try {

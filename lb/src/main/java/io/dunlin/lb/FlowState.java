@@ -4,22 +4,20 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.TcpHeader;
 
 /**
- * How far a flow has come. Of TCP (RFC 9293 section 3.3.2) only what decides when the flow may be forgotten:
- *
+ * The connection tracking state of a flow. Of the TCP state machine (RFC 9293 section 3.3.2), it tracks only what
+ * determines when the flow expires:
  * <pre>
  *             SYN|ACK           ACK                  FIN                          FIN
  *   OPENING ──backend─► ANSWERED ──client─► ESTABLISHED ──client─► CLIENT_FINISHED ──backend─► CLOSED
  *                                                     └──backend─► BACKEND_FINISHED ─client──►
- *   RST of either side that fits ({@link TcpFlow}): CLOSED
+ *   a valid RST from either side ({@link TcpFlow}): CLOSED
  * </pre>
- *
- * A SYN|ACK in place of a second FIN begins another connection from the same port: ESTABLISHED.
- *
- * UDP and pings are OPENING until a backend has answered, then ESTABLISHED. So only what both sides have taken part in leaves OPENING: what
- * one side alone can send, and flood with, does not.
+ * A SYN|ACK instead of the second FIN starts a new connection from the same port, and returns the flow to ESTABLISHED.
+ * UDP and ICMP echo flows are OPENING until the backend replies, and then ESTABLISHED. A flow therefore leaves OPENING
+ * only after traffic in both directions, which a one-sided flood cannot produce.
  */
 final class FlowState {
-    /** No flow. */
+    /** The state of an unused record. */
     static final int FREE = 0;
 
     static final int OPENING = 1;
@@ -31,13 +29,17 @@ final class FlowState {
 
     private FlowState() {}
 
-    /** Whether a backend accepts a connection with these flags of TCP. */
+    /** Returns whether the TCP flags are those of a SYN|ACK, with which a backend accepts a connection. */
     static boolean isAccepted(int flags) {
         int handshake = TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK;
         return (flags & handshake) == handshake;
     }
 
-    /** @param flags of TCP, without a RST */
+    /**
+     * Returns the state after a segment from the client.
+     *
+     * @param flags the segment's TCP flags, which must not include RST
+     */
     static int afterClient(int state, int flags) {
         boolean finishes = (flags & TcpHeader.FLAG_FIN) != 0;
         return switch (state) {
@@ -51,7 +53,11 @@ final class FlowState {
         };
     }
 
-    /** @param flags of TCP, without a RST */
+    /**
+     * Returns the state after a segment from the backend.
+     *
+     * @param flags the segment's TCP flags, which must not include RST
+     */
     static int afterBackend(int state, int flags) {
         boolean finishes = (flags & TcpHeader.FLAG_FIN) != 0;
         return switch (state) {
@@ -63,12 +69,12 @@ final class FlowState {
         };
     }
 
-    /** Whether both sides have taken part, and may have more to say to each other. */
+    /** Returns whether the flow has seen traffic in both directions and is not yet closed. */
     static boolean isSettled(int state) {
         return state >= ESTABLISHED && state <= BACKEND_FINISHED;
     }
 
-    /** Ticks without a packet after which it is forgotten. */
+    /** Returns the idle time, in ticks, after which a flow expires. */
     static int timeout(int state, int protocol, FlowClock.Timeouts timeouts) {
         return switch (protocol) {
             case IpProtocol.TCP ->
@@ -83,7 +89,10 @@ final class FlowState {
         };
     }
 
-    /** What is lost with it when it is evicted, from little to much: closed, half-closed, without a connection, a connection. */
+    /**
+     * Ranks a flow by the cost of evicting it. From lowest to highest: closed, half-closed, connectionless, and open
+     * TCP connections.
+     */
     static int usefulness(int state, int protocol) {
         return switch (state) {
             case CLOSED -> 0;

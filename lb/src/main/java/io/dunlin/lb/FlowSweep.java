@@ -8,20 +8,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes round the flow table, slice by slice, and ends the flows that have been idle too long, or whose backend has failed, left or drained to
- * its deadline. Both sides of a TCP connection that is cut off so get a RST. It goes round once a second, and at once when services
- * have changed.
+ * Scans the flow table incrementally, and removes flows that have been idle too long or whose backend has failed, was
+ * removed or has reached its drain deadline. When a TCP connection loses its backend, both sides receive a RST. A scan
+ * starts once per second, and immediately after services change.
  *
- * <p>One for all workers of a node, on the thread of one of them.
+ * <p>Not thread-safe: a node has one instance, which one of its workers runs.
  */
 public final class FlowSweep {
-    /** From the beginning of one round to that of the next. */
+    /** The interval between the starts of two scans. */
     private static final long ROUND_NANOS = 1_000_000_000L;
-    /** Flows looked at in a slice, which takes some 0.1 ms. */
+    /** The number of records examined per call, which takes about 0.1 ms. */
     private static final int SLICE = 4096;
-    /** Flows looked at while others wait for their shard. */
+    /** The number of records examined per acquisition of a shard's lock. */
     private static final int CHUNK = 256;
-    /** A connection has two sides. */
+    /** One RST is sent to the client and one to the backend. */
     private static final int RESETS_PER_FLOW = 2;
 
     private final FlowTable flows;
@@ -37,14 +37,21 @@ public final class FlowSweep {
     private long nextRoundNanos;
     private boolean isScheduled;
 
-    /** @param capacity of the batches it will see */
+    /**
+     * Creates a sweeper for a flow table.
+     *
+     * @param capacity the capacity of the batches passed to {@link #run}
+     */
     public FlowSweep(FlowTable flows, AtomicReference<ServiceTable> services, int capacity) {
         this.flows = flows;
         this.services = services;
         this.vni = new int[capacity];
     }
 
-    /** When {@link #run} is to be called next, by its own clock: at once while a round is not finished, or is to begin. */
+    /**
+     * Returns when {@link #run} should next be called, on the same clock as {@code nowNanos}. That is immediately if a
+     * scan is in progress or needs to start.
+     */
     public long dueNanos(long nowNanos) {
         boolean waits = sweeping == null
                 && isScheduled
@@ -54,10 +61,11 @@ public final class FlowSweep {
     }
 
     /**
-     * Goes on for one slice, if it is due.
+     * Scans the next slice of the table, if a scan is due.
      *
-     * @param batch empty; gets RSTs that are to be sent like a workload's packets, each in its {@link #vni}
-     * @return their number
+     * @param batch an empty batch that receives the RSTs; send each like a workload's packet, in the network given by
+     *     {@link #vni}
+     * @return the number of RSTs
      */
     public int run(PacketBatch batch, long nowNanos) {
         if (dueNanos(nowNanos) - nowNanos > 0) {
@@ -71,7 +79,7 @@ public final class FlowSweep {
         }
         for (int looked = 0; looked < SLICE && hasRoom(batch); looked += CHUNK) {
             if (shardNumber == flows.shards()) {
-                // What changed meanwhile begins another round.
+                // If services changed during this scan, another one starts.
                 swept = sweeping;
                 sweeping = null;
                 shardNumber = 0;
@@ -82,7 +90,7 @@ public final class FlowSweep {
         return batch.count();
     }
 
-    /** The network that a RST of the last {@link #run} is to be sent in. */
+    /** Returns the network in which to send a RST produced by the last {@link #run}. */
     public int vni(int index) {
         return vni[index];
     }
@@ -97,7 +105,7 @@ public final class FlowSweep {
         try {
             if (shard.capacity() != shardCapacity) {
                 shardCapacity = shard.capacity();
-                record = 0; // it has grown, and its records lie elsewhere
+                record = 0; // The shard has grown and moved its records, so scan it again.
             }
             int end = Math.min(record + CHUNK, shardCapacity);
             while (record < end && hasRoom(batch)) {

@@ -6,16 +6,17 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.random.RandomGenerator;
 
 /**
- * The flows of a node's workloads with services: which backend each was given. One for all workers of a node: where a flow's answers come in
- * is not where its packets went out.
+ * The connection tracking table, which maps each flow between a local workload and a service to its backend. All
+ * workers of a node share one table, because a flow's replies may arrive on a different worker than the one that sent
+ * its packets.
  *
- * <p>Bounded: it has room for the flows it is asked to hold, once both sides have taken part in them, and a sixteenth beside for those that
- * are opening. It grows as they come, to some 110 bytes for each, most of them in direct memory, and does not shrink. Nothing else is
- * allocated. Where the JVM has no memory for it to grow, it goes on with the room it has, as when it is full, and tries again a minute later;
- * the attempt may hold workers up for half a second.
+ * <p>The table is bounded. It holds the configured number of settled flows, which have seen traffic in both directions,
+ * plus a sixteenth of that for opening flows. It grows on demand to about 110 bytes per flow, mostly in direct memory,
+ * and never shrinks. It allocates nothing else. If the JVM has no memory for growth, the table behaves as if it were
+ * full and retries a minute later. The failed attempt may stall workers for half a second.
  *
- * <p>Any thread: it is in {@value #SHARDS} parts by the client's address and port, which packets of both directions show, so that each packet
- * locks one of them, for as long as a lookup takes.
+ * <p>Thread-safe. The table has {@value #SHARDS} shards, selected by the client's address and port, which appear in the
+ * packets of both directions. Each packet locks one shard for the duration of a lookup.
  */
 public final class FlowTable {
     public static final int DEFAULT_MAX_FLOWS = 1 << 20;
@@ -23,11 +24,14 @@ public final class FlowTable {
     public static final int LEAST_FLOWS = 1024;
     public static final int MOST_FLOWS = 1 << 24;
     private static final int SHARDS = 64;
-    /** Records that take more than a processor's second cache, as they come these years. */
+    /** The number of records above which the table exceeds a typical L2 cache. */
     private static final int LARGE = 1 << 15;
-    /** Standard deviations from the mean that a part has room for, as chance fills some before the others. */
+    /**
+     * The headroom of each shard above the mean load, in standard deviations, because hashing fills the shards
+     * unevenly.
+     */
     private static final int CHANCE = 6;
-    /** Of the settled flows: as many may be opening, at the least. */
+    /** The ratio of the capacity for settled flows to the capacity reserved for opening flows. */
     private static final int OPENING_SHARE = 16;
 
     private static final int BACKEND_BITS = 1 << 14;
@@ -36,15 +40,17 @@ public final class FlowTable {
     private final FlowMemory memory;
     private final FlowShard[] shards = new FlowShard[SHARDS];
     private final FragmentTable fragments = new FragmentTable();
-    /** A bit for the hash of each backend that ever had a flow, so that fragments of all others are left alone. */
+    /** A Bloom filter of all backends that have ever had a flow, so that fragments from other hosts can be skipped. */
     private final AtomicLongArray backends = new AtomicLongArray(BACKEND_BITS / Long.SIZE);
 
-    /** Whether there ever was a flow: where no service is used, no packet is looked at. */
+    /** Whether a flow has ever been created. Until then, packets that are not addressed to a VIP skip the lookup. */
     private volatile boolean isUsed;
 
     /**
-     * @param maxFlows {@value #LEAST_FLOWS} to {@value #MOST_FLOWS}
-     * @param random what nobody can guess, so that nobody can choose flows that collide
+     * Creates an empty table.
+     *
+     * @param maxFlows the maximum number of settled flows, from {@value #LEAST_FLOWS} to {@value #MOST_FLOWS}
+     * @param random an unpredictable source for the hash seed, so that an attacker cannot construct colliding flows
      */
     public FlowTable(int maxFlows, RandomGenerator random) {
         this(maxFlows, random, new FlowMemory(Memory::allocate, long[]::new));
@@ -53,7 +59,7 @@ public final class FlowTable {
     FlowTable(int maxFlows, RandomGenerator random, FlowMemory memory) {
         if (maxFlows < LEAST_FLOWS || maxFlows > MOST_FLOWS) {
             throw new IllegalArgumentException(
-                    "table of " + maxFlows + " flows: allowed are " + LEAST_FLOWS + " to " + MOST_FLOWS);
+                    "invalid flow table size " + maxFlows + ": expected " + LEAST_FLOWS + " to " + MOST_FLOWS);
         }
         this.memory = memory;
         seed = random.nextLong();
@@ -64,7 +70,7 @@ public final class FlowTable {
         }
     }
 
-    /** Flows it holds, those that are opening included. */
+    /** Returns the number of flows, including opening flows. */
     public int size() {
         int size = 0;
         for (FlowShard shard : shards) {
@@ -78,7 +84,7 @@ public final class FlowTable {
         return size;
     }
 
-    /** Flows that both sides have taken part in. */
+    /** Returns the number of settled flows, which have seen traffic in both directions. */
     public int settled() {
         int settled = 0;
         for (FlowShard shard : shards) {
@@ -92,7 +98,7 @@ public final class FlowTable {
         return settled;
     }
 
-    /** Flows that were opening and had to go, as there was no room. */
+    /** Returns how many opening flows have been evicted because the table was full. */
     public long evictedOpening() {
         long evicted = 0;
         for (FlowShard shard : shards) {
@@ -106,7 +112,7 @@ public final class FlowTable {
         return evicted;
     }
 
-    /** Flows that both sides had taken part in, and that had to go as there was no room. */
+    /** Returns how many settled flows have been evicted because the table was full. */
     public long evictedSettled() {
         long evicted = 0;
         for (FlowShard shard : shards) {
@@ -120,22 +126,22 @@ public final class FlowTable {
         return evicted;
     }
 
-    /** How often the JVM had no memory for it to grow, or for one more flow. */
+    /** Returns how often an allocation failed while growing the table or adding a flow. */
     public long memoryRefused() {
         return memory.refusals();
     }
 
-    /** Whether its records are more than stay near the processor, so that it is worth while to {@linkplain FlowFetch fetch} some. */
+    /** Returns whether the records exceed the CPU cache, so that {@linkplain FlowFetch prefetching} pays off. */
     boolean isLarge() {
-        return shards[0].groups().capacity() >= LARGE / SHARDS; // each part has about as many
+        return shards[0].groups().capacity() >= LARGE / SHARDS; // All shards have about the same size.
     }
 
-    /** A key for this table, to be used again and again by one thread. */
+    /** Returns a new key with this table's seed, for reuse by one thread. */
     FlowKey newKey() {
         return new FlowKey(seed);
     }
 
-    /** The part that has the client's flows, to be locked. */
+    /** Returns the shard that holds the client's flows. The caller must lock it. */
     FlowShard shard(FlowKey key) {
         return shards[(int) (key.hash >>> 58)];
     }
@@ -164,7 +170,10 @@ public final class FlowTable {
         }
     }
 
-    /** Whether an address may be that of a backend which had a flow. False is certain. */
+    /**
+     * Returns whether an address may belong to a backend that has had a flow. There are false positives, but no false
+     * negatives.
+     */
     boolean mayBeBackend(long high, long low) {
         int bit = backendBit(high, low);
         return (backends.get(bit / Long.SIZE) >>> bit & 1) != 0;
@@ -174,7 +183,10 @@ public final class FlowTable {
         return (int) FlowHash.mix(FlowHash.mix(seed, high), low) & BACKEND_BITS - 1;
     }
 
-    /** Adds a flow that is not there to a shard that the caller holds; {@link FlowShard#NONE} if there is no memory for it. */
+    /**
+     * Adds a new flow to a shard that the caller has locked. Returns its record, or {@link FlowShard#NONE} if there is
+     * no memory for it.
+     */
     int begin(
             FlowShard shard,
             FlowKey key,
@@ -185,7 +197,7 @@ public final class FlowTable {
             int ticks,
             ServiceTable services) {
         if (!isUsed) {
-            isUsed = true; // before the first packet is on its way, and so before an answer to it
+            isUsed = true; // Set before the first packet is sent, and therefore before any reply arrives.
         }
         noteBackend(member.address(key.isIpv4()));
         int victim = shard.victimOfInsert();
@@ -200,8 +212,9 @@ public final class FlowTable {
     }
 
     /**
-     * Whether no flow of a shard that the caller holds has the client's port at a backend's. One that is over gives way, and is gone then, as in
-     * Linux' conntrack: it would go on to rewrite the answers of whatever comes after it.
+     * Returns whether no flow connects the client's port with the given backend port. The caller must have locked the
+     * shard. A closed or expired flow is removed and does not count, as in Linux conntrack; otherwise it would rewrite
+     * the replies of the next connection.
      */
     static boolean isFree(
             FlowShard shard,
@@ -227,7 +240,7 @@ public final class FlowTable {
         return isOver;
     }
 
-    /** Removes a flow of a shard that the caller holds. */
+    /** Removes a flow from a shard that the caller has locked. */
     static void end(FlowShard shard, int record, ServiceTable services) {
         Member member = services.member(FlowRecord.member(shard.records(), FlowShard.at(record)));
         if (member != null) {
@@ -236,7 +249,7 @@ public final class FlowTable {
         shard.remove(record);
     }
 
-    /** Counts a packet in, and lets the flow take its next step. */
+    /** Records a packet of the flow, and moves the flow to the given state. */
     static void advance(FlowShard shard, int record, int state, int ticks, ServiceTable services) {
         int at = FlowShard.at(record);
         FlowRecord.setLastSeen(shard.records(), at, ticks);

@@ -4,25 +4,27 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * After which time without a packet a service's flows are forgotten. A longer time keeps idle connections alive that send no keepalives,
- * and costs 64 bytes of the flow table for each that is dead without having said so.
+ * The idle timeouts after which the flows of a service expire. Longer timeouts preserve idle connections that send no
+ * keepalives, at the cost of 64 bytes in the flow table for each connection that died without closing.
  *
- * @param established of a TCP connection. Two hours is what hosts send keepalives after unless told otherwise (RFC 9293 section 3.8.4),
- *     so one that sends any is never forgotten
- * @param opening of a TCP connection whose handshake is not complete: a SYN is sent again after 1, 2, 4 and 8 seconds
- * @param halfClosed of a TCP connection that one side has finished. The other side may take its time to answer, so RFC 5382 (section 5) counts
- *     it among the established ones
- * @param closed of a TCP connection that both sides have finished, or one has reset: for what is sent again
- * @param udp of a UDP flow, as RFC 4787 (REQ-5) recommends
- * @param echo of a ping: RFC 5508 (REQ-2) asks for a minute at the least
+ * @param established the timeout of an established TCP connection. Hosts send keepalives after two hours by default
+ *     (RFC 9293 section 3.8.4), so with the default timeout a connection that uses keepalives never expires
+ * @param opening the timeout of a TCP connection with an incomplete handshake. A SYN is retransmitted after 1, 2, 4 and
+ *     8 seconds
+ * @param halfClosed the timeout of a TCP connection that one side has closed. The other side may take a long time to
+ *     respond, so RFC 5382 section 5 treats the connection as established
+ * @param closed the timeout of a TCP connection that was closed by both sides or reset, which allows for
+ *     retransmissions
+ * @param udp the timeout of a UDP flow; the default follows RFC 4787 (REQ-5)
+ * @param echo the timeout of an ICMP echo flow; RFC 5508 (REQ-2) requires at least one minute
  */
 public record FlowTimeouts(
         Duration established, Duration opening, Duration halfClosed, Duration closed, Duration udp, Duration echo) {
-    // before DEFAULT, which they check
+    // The bounds must be initialized before DEFAULT, which is validated against them.
     private static final Duration LEAST = Duration.ofSeconds(1);
-    private static final Duration MOST = Duration.ofDays(7); // the table's clock wraps after seven weeks
+    private static final Duration MOST = Duration.ofDays(7); // The flow clock wraps after seven weeks.
 
-    /** Five minutes past the keepalive, for the probes to be answered; RFC 5382 (REQ-5) asks for four. */
+    /** The keepalive interval plus five minutes for the probes to be answered. RFC 5382 (REQ-5) requires four. */
     private static final Duration PAST_KEEPALIVE = Duration.ofHours(2).plusMinutes(5);
 
     public static final FlowTimeouts DEFAULT = new FlowTimeouts(
@@ -46,7 +48,7 @@ public record FlowTimeouts(
         Objects.requireNonNull(timeout);
         if (timeout.compareTo(LEAST) < 0 || timeout.compareTo(MOST) > 0) {
             throw new IllegalArgumentException(
-                    "timeout of " + what + " flows " + timeout + ": allowed are " + LEAST + " to " + MOST);
+                    "invalid timeout " + timeout + " for " + what + " flows: expected " + LEAST + " to " + MOST);
         }
     }
 

@@ -1,20 +1,21 @@
 package io.dunlin.lb;
 
 /**
- * Where fragments go that show no ports: the first of a packet leaves word here, those that come after it follow. Bounded: sets of {@value
- * #WAYS}, of which the oldest has to go. Any thread; it locks itself, as fragments are few.
+ * Stores the translation of the first fragment of a datagram, so that later fragments, which have no ports, get the
+ * same addresses. The table is a bounded {@value #WAYS}-way set-associative cache that evicts the oldest entry of a
+ * set. Thread-safe; a single lock suffices, because fragments are rare.
  */
 final class FragmentTable {
     private static final int SETS = 256;
     private static final int WAYS = 4;
-    /** How long a host waits for a packet's other fragments (RFC 8200 section 4.5). */
+    /** The reassembly timeout of a host (RFC 8200 section 4.5). */
     private static final long LIFETIME_NANOS = 60_000_000_000L;
 
     private static final int SOURCE_HIGH = 0;
     private static final int SOURCE_LOW = 1;
     private static final int DESTINATION_HIGH = 2;
     private static final int DESTINATION_LOW = 3;
-    /** VNI and identification; 0 in an entry that is free. */
+    /** The field that holds the VNI and the IP identification, or 0 in a free entry. */
     private static final int PACKET = 4;
 
     private static final int NEW_SOURCE_HIGH = 5;
@@ -24,9 +25,12 @@ final class FragmentTable {
     private static final int SEEN = 9;
     private static final int WIDTH = 10;
 
-    private long[] entries = {}; // none until there is a fragment
+    private long[] entries = {}; // Allocated when the first fragment arrives.
 
-    /** The addresses that fragments of the packet get in place of theirs: those of {@code from} become those of {@code to}. */
+    /**
+     * Records that the fragments of a datagram with the addresses {@code from} are translated to the addresses
+     * {@code to}.
+     */
     synchronized void remember(int vni, int identification, Addresses from, Addresses to, long nowNanos) {
         if (entries.length == 0) {
             entries = new long[SETS * WAYS * WIDTH];
@@ -58,7 +62,10 @@ final class FragmentTable {
         entries[entry + SEEN] = nowNanos;
     }
 
-    /** Sets {@code to} to the new addresses of a fragment with the addresses {@code from}; false if its first has not come. */
+    /**
+     * Sets {@code to} to the translation of a fragment with the addresses {@code from}. Returns false if the first
+     * fragment has not arrived.
+     */
     synchronized boolean recall(int vni, int identification, Addresses from, Addresses to, long nowNanos) {
         int entry = entries.length == 0 ? -1 : find(set(vni, identification, from), vni, identification, from);
         if (entry < 0 || isStale(entry, nowNanos)) {

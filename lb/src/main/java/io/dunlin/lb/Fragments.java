@@ -7,8 +7,9 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 
 /**
- * Gives all fragments of a packet the addresses of the first, which alone has ports. One that comes before it waits. One for each worker, on its thread;
- * what the first ones leave word of is all workers'.
+ * Applies the translation of a datagram's first fragment, the only one with ports, to its other fragments. Fragments
+ * that arrive before the first are held. Not thread-safe: each worker has its own instance, but all share the
+ * {@link FragmentTable}.
  */
 final class Fragments {
     private final FragmentTable firsts;
@@ -21,17 +22,20 @@ final class Fragments {
         this.counters = counters;
     }
 
-    /** Another packet begins. */
+    /** Resets the per-packet state. */
     void begin() {
         isHeld = false;
     }
 
-    /** Whether it was a fragment, and waits. */
+    /** Returns whether the last packet was a fragment that is being held. */
     boolean isHeld() {
         return isHeld;
     }
 
-    /** If a packet is the first fragment of another, those that have come already, and those that will, get its new addresses. */
+    /**
+     * If the packet is a first fragment, records its translation for later fragments and releases those that were held
+     * for it.
+     */
     void lead(PacketBatch batch, int index, int vni, Addresses from, Addresses to, long nowNanos) {
         long fragment = FragmentId.of(batch, index);
         if (fragment != FragmentId.NONE) {
@@ -41,9 +45,9 @@ final class Fragments {
     }
 
     /**
-     * Does with a fragment behind the first what was done with that.
+     * Translates a non-initial fragment like its first fragment, or holds it until that arrives.
      *
-     * @param to for its new addresses
+     * @param to receives the new addresses
      */
     Verdict follow(PacketBatch batch, int index, int vni, Addresses from, Addresses to, long nowNanos) {
         int fragment = (int) FragmentId.of(batch, index);
@@ -59,7 +63,7 @@ final class Fragments {
             return Verdict.DROPPED;
         }
         if (held.hold(batch, index, vni, fragment, from, nowNanos)) {
-            counters.drop(DropReason.SERVICE_FRAGMENT); // the one whose place it takes
+            counters.drop(DropReason.SERVICE_FRAGMENT); // Counts the held fragment that this one evicted.
         }
         isHeld = true;
         return Verdict.DROPPED;

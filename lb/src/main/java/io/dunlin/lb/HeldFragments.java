@@ -4,15 +4,16 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Fragments that came before the first of their packet, which alone has its ports. They wait for it, as RFC 4787 (REQ-14) asks of whoever changes
- * addresses, and take part in its batch then. Bounded: the oldest of {@value #MOST} has to go. One for each worker, on its thread; no memory is taken
- * before there is such a fragment.
+ * Buffers fragments that arrive before the first fragment of their datagram, which contains the ports, as RFC 4787
+ * (REQ-14) requires of a NAT. They are appended to the batch in which the first fragment arrives. At most
+ * {@value #MOST} are held, and the oldest is evicted. The buffer is allocated on first use. Not thread-safe: each
+ * worker has its own instance.
  */
 final class HeldFragments {
     private static final int MOST = 16;
-    /** The longest fragment that is held: as long as the largest frames of Ethernet. */
+    /** The maximum length of a held fragment, which is that of an Ethernet jumbo frame. */
     private static final int ROOM = 9216;
-    /** How long a host waits for a packet's other fragments (RFC 8200 section 4.5). */
+    /** The reassembly timeout of a host (RFC 8200 section 4.5). */
     private static final long LIFETIME_NANOS = 60_000_000_000L;
 
     private static final int FREE = 0;
@@ -32,15 +33,15 @@ final class HeldFragments {
         }
     }
 
-    /** Whether a fragment is small enough to be kept. */
+    /** Returns whether a fragment is small enough to be held. */
     static boolean fits(PacketBatch batch, int index) {
         return batch.length(index) <= ROOM;
     }
 
     /**
-     * Keeps a copy of a fragment that {@link #fits}.
+     * Stores a copy of a fragment that {@link #fits}.
      *
-     * @return whether another one is lost for it
+     * @return whether another fragment was evicted
      */
     boolean hold(PacketBatch batch, int index, int network, int id, Addresses from, long nowNanos) {
         if (memory.size() == 0) {
@@ -59,10 +60,13 @@ final class HeldFragments {
         return isTaken;
     }
 
-    /** The first fragment of a packet has come: those that waited for it are appended to the batch, as far as that has room. */
+    /**
+     * Appends the held fragments of a datagram to the batch, as far as its capacity allows. Called when the first
+     * fragment arrives.
+     */
     void release(PacketBatch batch, int network, int id, Addresses from, long nowNanos) {
         for (int i = 0; held > 0 && i < MOST; i++) {
-            int place = (next + i) % MOST; // the oldest first
+            int place = (next + i) % MOST; // Oldest first.
             boolean isOf = length[place] != FREE
                     && identification[place] == id
                     && vni[place] == network

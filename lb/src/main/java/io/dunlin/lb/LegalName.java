@@ -2,11 +2,14 @@ package io.dunlin.lb;
 
 import java.util.regex.Pattern;
 
-/** The rule for what nodes, networks, endpoints, services and backends may be called: each name can be asked for by DNS. */
+/**
+ * Validates the names of nodes, networks, endpoints, services and backends. Every valid name can be resolved through
+ * DNS.
+ */
 public final class LegalName {
     private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]*(\\.[A-Za-z0-9_-]+)*");
 
-    /** As long as one label of a DNS name may be (RFC 1035, 2.3.4). */
+    /** The maximum length of a DNS label (RFC 1035 section 2.3.4). */
     private static final int MAX_LENGTH = 63;
 
     private LegalName() {}
@@ -16,16 +19,16 @@ public final class LegalName {
     }
 
     /**
-     * Refuses any other name.
+     * Checks that a name is valid.
      *
-     * @param what is named, for the message: "service"
-     * @throws IllegalArgumentException naming what was given and what is allowed
+     * @param what the kind of object, such as "service", for the error message
+     * @throws IllegalArgumentException if the name is invalid
      */
     public static void check(String what, String name) {
         if (!isLegal(name)) {
             throw new IllegalArgumentException(
-                    what + " name \"" + name
-                            + "\": allowed are 1 to 63 letters, digits, dots, underscores and hyphens, a letter or digit first, and something between dots and behind them");
+                    "invalid " + what + " name \"" + name
+                            + "\": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots");
         }
     }
 }

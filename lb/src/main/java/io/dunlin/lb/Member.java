@@ -4,14 +4,14 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A backend of one service as the data path knows it: by a number that no other ever gets. What it counts is shared by all snapshots that it is
- * part of; the rest is immutable.
+ * The data path's view of a backend of one service. The flow counter is shared by all snapshots that contain the
+ * member; everything else is immutable.
  *
- * @param id its number
- * @param serviceId the number of the service it stands behind
- * @param backend what it is
- * @param isGone whether it has left, and is here only because flows of its are
- * @param flows how many there are. Written by whoever has the flow's shard
+ * @param id the member's ID, which is never reused
+ * @param serviceId the ID of the service
+ * @param backend the backend's definition
+ * @param isGone whether the backend was removed, and is retained only because it still has flows
+ * @param flows the number of flows, updated while holding the lock of the flow's shard
  */
 record Member(int id, int serviceId, Backend backend, boolean isGone, AtomicInteger flows) {
     static Member create(int id, int serviceId, Backend backend) {
@@ -26,7 +26,10 @@ record Member(int id, int serviceId, Backend backend, boolean isGone, AtomicInte
         return new Member(id, serviceId, backend, true, flows);
     }
 
-    /** Whether it can be the same with changes: flows go to an address, so one with other addresses is another. */
+    /**
+     * Returns whether {@code other} is a version of this backend. Flows are bound to an address, so a backend with
+     * different addresses is a different member.
+     */
     boolean isSame(Backend other) {
         return backend.name().equals(other.name()) && backend.addresses().equals(other.addresses());
     }
@@ -35,12 +38,15 @@ record Member(int id, int serviceId, Backend backend, boolean isGone, AtomicInte
         return isSound() && backend.address(ipv4) != null;
     }
 
-    /** Whether its flows go on for as long as nothing changes. */
+    /** Returns whether the backend is present and healthy, so that its flows have no deadline. */
     boolean isSound() {
         return !isGone && backend.state() == Backend.State.HEALTHY;
     }
 
-    /** Whether its flows are to end: it has failed or left, or its time to drain is over. */
+    /**
+     * Returns whether the backend's flows must be terminated, because it is unhealthy, was removed or has passed its
+     * drain deadline.
+     */
     boolean isLost(long nowNanos) {
         return isGone
                 || switch (backend.state()) {
@@ -53,7 +59,8 @@ record Member(int id, int serviceId, Backend backend, boolean isGone, AtomicInte
     IpAddress address(boolean ipv4) {
         IpAddress address = backend.address(ipv4);
         if (address == null) {
-            throw new IllegalStateException("backend \"" + backend.name() + "\" has no such address");
+            throw new IllegalStateException(
+                    "backend \"" + backend.name() + "\" has no " + (ipv4 ? "IPv4" : "IPv6") + " address");
         }
         return address;
     }

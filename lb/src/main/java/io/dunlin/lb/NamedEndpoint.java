@@ -6,11 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name of endpoints and where it leads, whether they stand behind a service or not. Mostly one endpoint has it.
+ * An endpoint name and the addresses that it resolves to, whether or not the endpoint is a backend of a service.
+ * Usually only one endpoint has the name.
  *
- * @param network the network it is attached to
- * @param name unique in the network without regard to case
- * @param addresses those of all endpoints that have the name, each once
+ * @param network the network that the endpoint is attached to
+ * @param name the name, which is unique in the network, ignoring case
+ * @param addresses the distinct addresses of all endpoints with this name
  */
 public record NamedEndpoint(Vni network, String name, List<IpAddress> addresses) {
     public NamedEndpoint {
@@ -18,7 +19,7 @@ public record NamedEndpoint(Vni network, String name, List<IpAddress> addresses)
         addresses = List.copyOf(addresses);
     }
 
-    /** Its first address of one IP version; null if it has none. */
+    /** Returns the first address of the given IP version, or null if there is none. */
     public @Nullable IpAddress address(boolean ipv4) {
         return Service.ofVersion(addresses, ipv4);
     }

@@ -1,6 +1,8 @@
 package io.dunlin.lb;
 
-/** Sums of 16-bit words in one's complement, as {@link io.dunlin.vxlan.wire.InternetChecksum#update} takes for what changed. */
+/**
+ * Computes one's complement sums of 16-bit words, as input for {@link io.dunlin.vxlan.wire.InternetChecksum#update}.
+ */
 final class OnesComplement {
     private OnesComplement() {}
 
@@ -9,7 +11,7 @@ final class OnesComplement {
         return (sum & 0xffff) + (sum >>> 16);
     }
 
-    /** The four words of a long. */
+    /** Returns the one's complement sum of the four 16-bit words of a long. */
     static int fold(long words) {
         long sum = (words & 0xffff) + (words >>> 16 & 0xffff) + (words >>> 32 & 0xffff) + (words >>> 48);
         sum = (sum & 0xffff) + (sum >>> 16);

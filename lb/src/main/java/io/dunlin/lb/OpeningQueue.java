@@ -1,6 +1,6 @@
 package io.dunlin.lb;
 
-/** The flows of a shard that are opening, by the numbers of their records, in the order in which they came. Guarded by its shard. */
+/** The record numbers of a shard's opening flows, in insertion order. Guarded by the shard's lock. */
 final class OpeningQueue {
     private static final int NONE = FlowShard.NONE;
 
@@ -10,19 +10,23 @@ final class OpeningQueue {
     private int oldest = NONE;
     private int youngest = NONE;
 
-    /** @param capacity numbers are below */
+    /**
+     * Creates an empty queue.
+     *
+     * @param capacity the exclusive upper bound of record numbers
+     */
     OpeningQueue(int capacity) {
         next = new int[capacity];
         previous = new int[capacity];
         isThere = new boolean[capacity];
     }
 
-    /** {@link FlowShard#NONE} if there is none. */
+    /** Returns the oldest record, or {@link FlowShard#NONE} if the queue is empty. */
     int oldest() {
         return oldest;
     }
 
-    /** The one that came after one that is there; {@link FlowShard#NONE} if it was the last. */
+    /** Returns the successor of a queued record, or {@link FlowShard#NONE} if it is the last. */
     int next(int record) {
         return next[record];
     }
@@ -43,7 +47,7 @@ final class OpeningQueue {
         youngest = record;
     }
 
-    /** @param record is there */
+    /** Removes a record, which must be in the queue. */
     void remove(int record) {
         isThere[record] = false;
         int before = previous[record];

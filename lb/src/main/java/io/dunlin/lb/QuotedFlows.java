@@ -7,11 +7,12 @@ import io.dunlin.vxlan.wire.Memory;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Brings ICMP errors where the packet they quote came from, and makes them quote what was sent there: the part of the {@link Balancer} that
- * path MTU discovery through a VIP needs. What is quoted was proven by nobody: it counts if its flow is there, between those ends.
+ * Translates ICMP errors for the {@link Balancer}, which path MTU discovery through a VIP depends on. An error is
+ * redirected to the original sender of the quoted packet, and the quote is restored to what that sender sent. The quote
+ * is untrusted, and is accepted only if it matches an existing flow.
  */
 final class QuotedFlows {
-    /** No quote that could be about a flow. */
+    /** The offset which means that the error has no quote that could belong to a flow. */
     private static final int NO_QUOTE = -1;
 
     private final FlowTable flows;
@@ -29,11 +30,11 @@ final class QuotedFlows {
     }
 
     /**
-     * An error about what a client was sent as from the VIP: it goes to the backend that sent it.
+     * Redirects a client's error about a packet from the VIP to the backend that sent the packet.
      *
-     * @param packet its ends
-     * @param service whose VIP it is for
-     * @return false, with nothing changed, if it is about no flow of the service
+     * @param packet the tuple of the ICMP error
+     * @param service the service whose VIP the error is addressed to
+     * @return false if the error matches no flow of the service; the packet is then unchanged
      */
     boolean errorToService(PacketBatch batch, int index, Ends packet, VirtualService service, int vni) {
         Addresses from = packet.addresses;
@@ -42,7 +43,8 @@ final class QuotedFlows {
         if (quoteAt != NO_QUOTE
                 && about.sourceHigh == from.destinationHigh
                 && about.sourceLow == from.destinationLow
-                && about.destinationHigh == from.sourceHigh // who got it, and nobody else
+                // Only the recipient of the quoted packet may report an error.
+                && about.destinationHigh == from.sourceHigh
                 && about.destinationLow == from.sourceLow
                 && (quotesAnswerToClient(packet, service, vni) || quotesHairpin(packet, service, vni))) {
             AddressRewrite.rewriteError(batch, index, packet, to.addresses, quoteAt, quoted, quotedTo);
@@ -59,7 +61,7 @@ final class QuotedFlows {
         return quoted.readQuote(memory, at, end, IpHeader.version(memory, ip)) ? at : NO_QUOTE;
     }
 
-    /** The client was sent VIP → client, which had been backend → client. */
+    /** Matches a quote of VIP → client, which was translated from backend → client. */
     private boolean quotesAnswerToClient(Ends packet, VirtualService service, int vni) {
         Addresses about = quoted.addresses;
         key.set(vni, quoted.protocol, about.destinationHigh, about.destinationLow, quoted.destinationPort);
@@ -75,7 +77,7 @@ final class QuotedFlows {
             to.toBackend(packet, shard, record);
             quotedTo.addresses.source(FlowRecord.backendHigh(records, at), FlowRecord.backendLow(records, at));
             quotedTo.sourcePort = FlowRecord.backendPort(records, at);
-            // who the backend sees: the client, but itself as the VIP
+            // The backend sees the client's address as its peer, or the VIP in a hairpin flow.
             quotedTo.addresses.destination(about.destinationHigh, about.destinationLow);
             if (FlowRecord.isHairpin(records, at)) {
                 quotedTo.addresses.destination(about.sourceHigh, about.sourceLow);
@@ -87,7 +89,7 @@ final class QuotedFlows {
         }
     }
 
-    /** A backend was sent VIP → backend, which had been backend → VIP. */
+    /** Matches a hairpin quote of VIP → backend, which was translated from backend → VIP. */
     private boolean quotesHairpin(Ends packet, VirtualService service, int vni) {
         Addresses about = quoted.addresses;
         key.set(vni, quoted.protocol, about.destinationHigh, about.destinationLow, quoted.sourcePort);
@@ -112,10 +114,11 @@ final class QuotedFlows {
     }
 
     /**
-     * An error about what went to a backend in place of a VIP: the client knows the VIP alone.
+     * Translates an error about a packet sent to a backend so that it refers to the VIP, the only address that the
+     * client knows.
      *
-     * @param packet its ends
-     * @return false, with nothing changed, if it is about no flow
+     * @param packet the tuple of the ICMP error
+     * @return false if the error matches no flow; the packet is then unchanged
      */
     boolean errorToClient(PacketBatch batch, int index, Ends packet, int vni) {
         int quoteAt = readQuote(batch, index, packet);
@@ -154,7 +157,7 @@ final class QuotedFlows {
             long vipLow = service.vipLow(ipv4);
             to.addresses.copy(from);
             if (from.sourceLow == about.destinationLow && from.sourceHigh == about.destinationHigh) {
-                to.addresses.source(vipHigh, vipLow); // the backend's own; a router's stays
+                to.addresses.source(vipHigh, vipLow); // Replace the backend's address, but keep that of a router.
             }
             quotedTo.addresses.copy(about);
             quotedTo.addresses.destination(vipHigh, vipLow);

@@ -10,17 +10,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name that several endpoints answer to. Immutable; each method returns a changed copy.
+ * A named group of backends across which traffic is load balanced. Immutable; the modifier methods return a copy.
  *
- * @param network the network it is offered in
- * @param name unique in the network without regard to case
- * @param mode whether clients reach it by one address or by those of its backends
- * @param vips its own addresses, at most one of each IP version; none in mode {@link Mode#DNS_ROUND_ROBIN}
- * @param ports what it offers at its VIPs; none given: every port, and backends listen on the same
- * @param strategy which backend a new flow goes to
- * @param prefersLocal whether a new flow stays on the client's node where a healthy backend is there
- * @param timeouts when its flows are forgotten
- * @param backends the endpoints that carry its name, whatever their state: up to {@value #MAX_BACKENDS}
+ * @param network the network in which the service is available
+ * @param name the name, which is unique in the network, ignoring case
+ * @param mode whether clients connect to a virtual IP or directly to the backends
+ * @param vips the virtual IPs, at most one per IP version; empty in mode {@link Mode#DNS_ROUND_ROBIN}
+ * @param ports the ports exposed at the VIPs; if empty, every port is forwarded to the same port of a backend
+ * @param strategy the load balancing strategy for new flows
+ * @param prefersLocal whether new flows go to a healthy backend on the client's node, if there is one
+ * @param timeouts the idle timeouts of the service's flows
+ * @param backends the backends in any state, at most {@value #MAX_BACKENDS}
  */
 public record Service(
         Vni network,
@@ -36,25 +36,25 @@ public record Service(
 
     /** How clients reach a service. */
     public enum Mode {
-        /** By a virtual IP address: the client's node rewrites each flow to a backend. */
+        /** Clients connect to a virtual IP address, and the client's node translates each flow to a backend. */
         VIP,
-        /** By the backends' own addresses, which its name resolves to in rotating order. */
+        /** Clients connect directly to the backends. The service name resolves to their addresses in rotating order. */
         DNS_ROUND_ROBIN;
 
         /**
-         * As people write it: {@code vip}, {@code dnsrr}.
+         * Parses {@code vip} or {@code dnsrr}.
          *
-         * @throws IllegalArgumentException naming what was given and what is allowed
+         * @throws IllegalArgumentException if the text is neither
          */
         public static Mode parse(String text) {
             return switch (text) {
                 case "vip" -> VIP;
                 case "dnsrr" -> DNS_ROUND_ROBIN;
-                default -> throw new IllegalArgumentException("mode \"" + text + "\": allowed are vip and dnsrr");
+                default -> throw new IllegalArgumentException("unknown mode \"" + text + "\": expected vip or dnsrr");
             };
         }
 
-        /** As {@link #parse} reads it. */
+        /** Returns the form that {@link #parse} accepts. */
         public String text() {
             return switch (this) {
                 case VIP -> "vip";
@@ -70,29 +70,29 @@ public record Service(
         backends = List.copyOf(backends);
         if (mode == Mode.DNS_ROUND_ROBIN && !vips.isEmpty()) {
             throw new IllegalArgumentException("service \"" + name + "\" has VIPs " + vips
-                    + " in DNS round robin mode: leave out the one or the other");
+                    + " in DNS round robin mode: remove the VIPs or use VIP mode");
         }
         if (backends.size() > MAX_BACKENDS) {
             throw new IllegalArgumentException(
-                    "service \"" + name + "\" has " + backends.size() + " backends: allowed are " + MAX_BACKENDS);
+                    "service \"" + name + "\" has " + backends.size() + " backends: the maximum is " + MAX_BACKENDS);
         }
         Predicate<Backend> isDistinct = Backend.distinct();
         for (Backend backend : backends) {
             if (!isDistinct.test(backend)) {
                 throw new IllegalArgumentException("service \"" + name + "\" has two backends \"" + backend.name()
-                        + "\" on one node, or with one address: give them names of their own");
+                        + "\" on the same node or with the same addresses: use different names");
             }
         }
         var offered = new HashSet<Integer>();
         for (ServicePort port : ports) {
             if (!offered.add(port.protocol() << 16 | port.port())) {
-                throw new IllegalArgumentException(
-                        "service \"" + name + "\" offers port " + port.port() + " of one protocol twice: give it once");
+                throw new IllegalArgumentException("service \"" + name + "\" lists port " + port.port()
+                        + " twice for the same protocol: remove the duplicate");
             }
         }
     }
 
-    /** A service in VIP mode, with all ports and without VIPs and backends yet. */
+    /** Returns a service in VIP mode that forwards all ports and has no VIPs or backends yet. */
     public static Service named(Vni network, String name) {
         return new Service(
                 network,
@@ -106,7 +106,7 @@ public record Service(
                 List.of());
     }
 
-    /** Adds a virtual IP address. */
+    /** Returns a copy with an additional virtual IP address. */
     public Service vip(String address) {
         return new Service(
                 network,
@@ -120,13 +120,15 @@ public record Service(
                 backends);
     }
 
-    /** Without VIPs: names lead to the backends themselves. */
+    /** Returns a copy in DNS round robin mode: it has no VIPs, and its name resolves to the backends. */
     public Service dnsRoundRobin() {
         return new Service(
                 network, name, Mode.DNS_ROUND_ROBIN, List.of(), ports, strategy, prefersLocal, timeouts, backends);
     }
 
-    /** Offers this port, and no longer all. */
+    /**
+     * Returns a copy that also exposes the given port. Once a service lists a port, it forwards only the listed ports.
+     */
     public Service port(ServicePort port) {
         return new Service(network, name, mode, vips, with(ports, port), strategy, prefersLocal, timeouts, backends);
     }
@@ -147,19 +149,22 @@ public record Service(
         return new Service(network, name, mode, vips, ports, strategy, prefersLocal, timeouts, backends);
     }
 
-    /** Adds a backend, or takes it in the place of those with its name. For backends of one name on several nodes use {@link #backends(List)}. */
+    /**
+     * Returns a copy with the given backend, which replaces all backends of the same name. For backends that share a
+     * name across nodes, use {@link #backends(List)}.
+     */
     public Service backend(Backend backend) {
         var all = new ArrayList<>(backends);
         all.replaceAll(other -> other.name().equals(backend.name()) ? backend : other);
         return backends(all.contains(backend) ? all.stream().distinct().toList() : with(all, backend));
     }
 
-    /** Without those of that name. Harmless if there is none. */
+    /** Returns a copy without the backends of the given name, if there are any. */
     public Service withoutBackend(String backend) {
         return backends(backends.stream().filter(b -> !b.name().equals(backend)).toList());
     }
 
-    /** The backend with that name, of several the first; null if there is none. */
+    /** Returns the first backend with the given name, or null if there is none. */
     public @Nullable Backend backend(String backend) {
         for (Backend candidate : backends) {
             if (candidate.name().equals(backend)) {
@@ -169,7 +174,7 @@ public record Service(
         return null;
     }
 
-    /** Whether its backends listen at a port for what comes to a VIP. */
+    /** Returns whether traffic to a VIP is forwarded to the given backend port. */
     public boolean isTarget(int protocol, int port) {
         for (int i = 0; i < ports.size(); i++) {
             if (ports.get(i).target() == port && ports.get(i).protocol() == protocol) {
@@ -179,12 +184,12 @@ public record Service(
         return ports.isEmpty();
     }
 
-    /** Its VIP of one IP version; null if it has none. */
+    /** Returns the VIP of the given IP version, or null if there is none. */
     public @Nullable IpAddress vip(boolean ipv4) {
         return ofVersion(vips, ipv4);
     }
 
-    /** Which names are the same: DNS tells upper from lower case nowhere (RFC 4343). */
+    /** Returns the lookup key of a name. DNS names are case-insensitive (RFC 4343). */
     static String folded(String name) {
         return name.toLowerCase(Locale.ROOT);
     }
@@ -193,7 +198,8 @@ public record Service(
         if (addresses.size() > 2
                 || addresses.size() == 2
                         && addresses.get(0).isIpv4() == addresses.get(1).isIpv4()) {
-            throw new IllegalArgumentException(whose + ": addresses " + addresses + ": at most one of each IP version");
+            throw new IllegalArgumentException(
+                    whose + " has addresses " + addresses + ": expected at most one of each IP version");
         }
         return List.copyOf(addresses);
     }

@@ -5,11 +5,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A port that a service offers at its VIP, and the one its backends listen on.
+ * Maps a port of a service's VIP to the port on which its backends listen.
  *
  * @param protocol {@link IpProtocol#TCP} or {@link IpProtocol#UDP}
- * @param port at the VIP, 1 to 65535
- * @param target at the backends, 1 to 65535
+ * @param port the port at the VIP, from 1 to 65535
+ * @param target the port at the backends, from 1 to 65535
  */
 public record ServicePort(int protocol, int port, int target) {
     static final int MAX = 65_535;
@@ -18,11 +18,11 @@ public record ServicePort(int protocol, int port, int target) {
 
     public ServicePort {
         if (protocol != IpProtocol.TCP && protocol != IpProtocol.UDP) {
-            throw new IllegalArgumentException("port " + port + " of protocol " + protocol + ": allowed are "
-                    + IpProtocol.TCP + " (TCP) and " + IpProtocol.UDP + " (UDP)");
+            throw new IllegalArgumentException("invalid protocol " + protocol + " for port " + port + ": expected "
+                    + IpProtocol.TCP + " (TCP) or " + IpProtocol.UDP + " (UDP)");
         }
         if (port < 1 || port > MAX || target < 1 || target > MAX) {
-            throw new IllegalArgumentException("port " + port + ":" + target + ": allowed are 1 to " + MAX);
+            throw new IllegalArgumentException("invalid port " + port + ":" + target + ": expected 1 to " + MAX);
         }
     }
 
@@ -35,29 +35,30 @@ public record ServicePort(int protocol, int port, int target) {
     }
 
     /**
-     * As people write it: {@code 80}, {@code 80:8080} where backends listen on 8080, {@code 53/udp}, {@code 53:5353/udp}.
+     * Parses {@code PORT[:TARGET][/tcp|/udp]}, for example {@code 80}, {@code 80:8080} (the backends listen on 8080),
+     * {@code 53/udp} or {@code 53:5353/udp}.
      *
-     * @throws IllegalArgumentException naming what was given and what is allowed
+     * @throws IllegalArgumentException if the text is malformed or a port is out of range
      */
     public static ServicePort parse(String text) {
         Matcher matcher = TEXT.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("port \"" + text
-                    + "\": allowed are 80, 80:8080 (backends listen on 8080), and both with /tcp or /udp behind");
+            throw new IllegalArgumentException(
+                    "invalid port \"" + text + "\": expected PORT[:TARGET][/tcp|/udp], such as 80, 80:8080 or 53/udp");
         }
         int port = Integer.parseInt(matcher.group(1));
         int target = matcher.group(2) == null ? port : Integer.parseInt(matcher.group(2));
         return new ServicePort("udp".equals(matcher.group(3)) ? IpProtocol.UDP : IpProtocol.TCP, port, target);
     }
 
-    /** As {@link #parse} reads it. */
+    /** Returns the form that {@link #parse} accepts. */
     @Override
     public String toString() {
         String ports = port == target ? Integer.toString(port) : port + ":" + target;
         return ports + (protocol == IpProtocol.UDP ? "/udp" : "/tcp");
     }
 
-    /** The same port, for backends that listen on another. */
+    /** Returns a copy with a different backend port. */
     public ServicePort to(int target) {
         return new ServicePort(protocol, port, target);
     }

@@ -15,12 +15,12 @@ import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 
 /**
- * Which services there are on a node's networks, who is behind them, and what endpoints are called: an immutable snapshot. The data path
- * looks up by network and VIP, names by network and name, so that the two never disagree. A change makes a new table and costs what it
- * touches, whatever else there is; lookups by address allocate nothing.
+ * An immutable snapshot of the services, backends and endpoint names in a node's networks. The data path looks services
+ * up by network and VIP, and DNS looks them up by network and name, so the two always agree. A change creates a new
+ * table, at a cost proportional to the change and not to the size of the table. Lookups by address are allocation-free.
  *
- * <p>What a service counts (its flows, whose turn it is) goes on from table to table, as long as it has the same name in the same network.
- * So tables are made one from another, by one thread at a time, and not from an old one twice.
+ * <p>A service's flow counts and round-robin position carry over to the next table as long as it keeps its name and
+ * network. Tables must therefore form a linear history: derive each from the latest one, on one thread at a time.
  */
 public final class ServiceTable {
     private final String node;
@@ -30,9 +30,9 @@ public final class ServiceTable {
     private final AddressMap<NamedEndpoint> endpointsByAddress;
     private final AddressMap<VirtualService> servicesById;
     private final AddressMap<Member> members;
-    /** Those that have left, and flows of theirs are still there. */
+    /** Removed backends that still have flows. */
     private final List<Member> leaving;
-    /** Services that were removed, and flows of theirs are still there. */
+    /** Removed services that still have flows. */
     private final List<VirtualService> removed;
 
     private final int nextId;
@@ -67,9 +67,9 @@ public final class ServiceTable {
     }
 
     /**
-     * Without services.
+     * Returns an empty table.
      *
-     * @param node the name of the node that looks at it, so that it knows which backends are local
+     * @param node the name of the local node, which determines which backends are local
      */
     public static ServiceTable empty(String node) {
         return new ServiceTable(
@@ -85,60 +85,72 @@ public final class ServiceTable {
                 1);
     }
 
-    /** Whether services and backends are the same in both, where one was made from the other: what endpoints are called may differ. */
-    @SuppressWarnings("ReferenceEquality") // a change of services makes another map, any other change does not
+    /**
+     * Returns whether two tables of the same history have the same services and backends. Their endpoint names may
+     * differ.
+     */
+    @SuppressWarnings("ReferenceEquality") // The map is replaced if and only if a service changes.
     boolean hasSameServices(ServiceTable other) {
         return services == other.services;
     }
 
-    /** Number of services. */
+    /** Returns the number of services. */
     public int size() {
         return services.size();
     }
 
-    /** The service with that name, whatever its case; null if the network has none. */
+    /** Returns the network's service with the given name, ignoring case, or null if there is none. */
     public @Nullable Service service(int vni, String name) {
         VirtualService found = services.get(Name.of(vni, name));
         return found == null ? null : found.service();
     }
 
-    /** The service with that VIP, given as {@link IpAddress#high} and {@link IpAddress#low}; null if the network has none. */
+    /**
+     * Returns the network's service with the given VIP, or null if there is none. The VIP is passed as
+     * {@link IpAddress#high} and {@link IpAddress#low}.
+     */
     public @Nullable Service serviceAt(int vni, long high, long low) {
         VirtualService found = servicesByVip.get(vni, high, low);
         return found == null ? null : found.service();
     }
 
-    /** The endpoint with that name, whatever its case; null if the network has none. */
+    /** Returns the network's endpoint with the given name, ignoring case, or null if there is none. */
     public @Nullable NamedEndpoint endpoint(int vni, String name) {
         return endpoints.get(Name.of(vni, name));
     }
 
-    /** The endpoint with that address; null if the network has none. */
+    /** Returns the network's endpoint with the given address, or null if there is none. */
     public @Nullable NamedEndpoint endpointAt(int vni, long high, long low) {
         return endpointsByAddress.get(vni, high, low);
     }
 
-    /** Each service once, in no order. */
+    /** Passes each service to the action, in unspecified order. */
     public void forEachService(Consumer<? super Service> action) {
         services.values().forEach(found -> action.accept(found.service()));
     }
 
-    /** Each endpoint once, in no order. */
+    /** Passes each endpoint to the action, in unspecified order. */
     public void forEachEndpoint(Consumer<? super NamedEndpoint> action) {
         endpoints.values().forEach(action);
     }
 
-    /** Flows of this node that go to a backend of a service now: when a draining one has none left it can be removed. */
+    /**
+     * Returns the number of flows from this node to the named backend. A draining backend can be removed when it has no
+     * flows left.
+     */
     public int flows(int vni, String service, String backend) {
         return flows(vni, service, each -> each.name().equals(backend));
     }
 
-    /** The same, where several nodes have a backend of that name. */
+    /**
+     * Returns the number of flows from this node to one specific backend. Use this overload if backends on several
+     * nodes share a name.
+     */
     public int flows(int vni, String service, Backend backend) {
         return flows(vni, service, backend::equals);
     }
 
-    /** The same for all backends of a service at once. */
+    /** Returns the number of flows from this node to each backend of a service. */
     public Map<Backend, Integer> flows(int vni, String service) {
         VirtualService found = services.get(Name.of(vni, service));
         var flows = new HashMap<Backend, Integer>();
@@ -160,32 +172,32 @@ public final class ServiceTable {
                         .sum();
     }
 
-    /** As {@link #serviceAt}, for the data path. */
+    /** Like {@link #serviceAt}, but returns the data path's view of the service. */
     @Nullable
     VirtualService virtualServiceAt(int vni, long high, long low) {
         return servicesByVip.get(vni, high, low);
     }
 
-    /** The service with that number, which may have been removed; null if it has no flows left either. */
+    /** Returns the service with the given ID, or null if it was removed and has no flows left. */
     @Nullable
     VirtualService virtualService(int id) {
         return servicesById.get(0, 0, id);
     }
 
-    /** The backend with that number, which may have left; null if it has no flows left either. */
+    /** Returns the backend with the given ID, or null if it was removed and has no flows left. */
     @Nullable
     Member member(int id) {
         return members.get(0, 0, id);
     }
 
-    /** A table with changes applied to this one, as one step. */
+    /** Returns a new table with all the given changes applied atomically. */
     public ServiceTable with(Consumer<Edit> changes) {
         var edit = new Edit();
         changes.accept(edit);
         return edit.commit();
     }
 
-    /** Changes to a table. Not thread-safe; of use only inside {@link #with}. */
+    /** A set of changes to a table. Not thread-safe, and valid only inside {@link #with}. */
     public final class Edit {
         private HashPMap<Name, VirtualService> servicesNow = services;
         private HashPMap<Name, NamedEndpoint> endpointsNow = endpoints;
@@ -199,16 +211,19 @@ public final class ServiceTable {
 
         private Edit() {}
 
-        /** The service with that name as it stands now, whatever its case; null if the network has none. */
+        /**
+         * Returns the network's service with the given name, ignoring case, or null if there is none. The result
+         * reflects the changes made so far.
+         */
         public @Nullable Service service(Vni network, String name) {
             VirtualService found = servicesNow.get(Name.of(network.value(), name));
             return found == null ? null : found.service();
         }
 
         /**
-         * Adds a service, or takes it in the place of the one with its name.
+         * Adds a service, or replaces the service with the same name.
          *
-         * @throws IllegalArgumentException if one of its VIPs is another's; the table cannot be made then
+         * @throws IllegalArgumentException if another service has one of its VIPs; the edit must then be abandoned
          */
         public void putService(Service service) {
             int vni = service.network().value();
@@ -221,8 +236,9 @@ public final class ServiceTable {
             for (IpAddress vip : service.vips()) {
                 VirtualService other = vipEdit.get(vni, vip.high(), vip.low());
                 if (other != null) {
-                    throw new IllegalArgumentException("VIP " + vip + " of service \"" + service.name()
-                            + "\" is that of service \"" + other.service().name() + "\": give it another");
+                    throw new IllegalArgumentException(
+                            "VIP " + vip + " of service \"" + service.name() + "\" is already used by service \""
+                                    + other.service().name() + "\": choose another VIP");
                 }
             }
             List<Member> old = before == null ? List.of() : before.members();
@@ -246,7 +262,7 @@ public final class ServiceTable {
             }
         }
 
-        /** Its flows end. Harmless if there is no such service. */
+        /** Removes a service and terminates its flows. Does nothing if there is no such service. */
         public void removeService(Vni network, String service) {
             Name name = Name.of(network.value(), service);
             VirtualService before = servicesNow.get(name);
@@ -258,7 +274,7 @@ public final class ServiceTable {
             }
         }
 
-        /** Adds an endpoint, or takes it in the place of the one with its name. */
+        /** Adds an endpoint, or replaces the endpoint with the same name. */
         public void putEndpoint(NamedEndpoint endpoint) {
             removeEndpoint(endpoint.network(), endpoint.name());
             endpointsNow = endpointsNow.plus(Name.of(endpoint.network().value(), endpoint.name()), endpoint);
@@ -267,7 +283,7 @@ public final class ServiceTable {
             }
         }
 
-        /** Harmless if there is no such endpoint. */
+        /** Removes an endpoint. Does nothing if there is no such endpoint. */
         public void removeEndpoint(Vni network, String endpoint) {
             Name name = Name.of(network.value(), endpoint);
             NamedEndpoint before = endpointsNow.get(name);
@@ -299,8 +315,8 @@ public final class ServiceTable {
         }
 
         /**
-         * Those that have left keep their numbers for as long as there are flows of theirs, and so do their services: clients are told by
-         * the VIP that a flow has ended.
+         * Discards removed backends and services that have no flows left. The others keep their IDs, because the RST
+         * that terminates a client's flow must come from the service's VIP.
          */
         private void forgetThoseWithoutFlows() {
             leavingNow.removeIf(member -> {

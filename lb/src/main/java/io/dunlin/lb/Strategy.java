@@ -1,21 +1,24 @@
 package io.dunlin.lb;
 
-/** Which backend a new flow of a service goes to, among those that are healthy. All of them honour weights. */
+/** The load balancing strategy that selects a healthy backend for a new flow. All strategies honor weights. */
 public enum Strategy {
-    /** Each in turn, the turns of heavy ones spread out evenly. One cursor for all workers of a node, so that the counts are exact. */
+    /**
+     * Weighted round robin, with the turns of each backend spread evenly. All workers of a node share one cursor, so
+     * the distribution is exact.
+     */
     ROUND_ROBIN,
-    /** The one with the fewest flows of this node, for its weight. */
+    /** Selects the backend with the fewest flows from this node, relative to its weight. */
     LEAST_FLOWS,
     /**
-     * Always the same for one client address, as long as it is there; when a backend comes or goes, only the clients move that must
-     * (rendezvous hashing). The same on all nodes.
+     * Maps each client address to a fixed backend by rendezvous hashing, with the same result on all nodes. Adding or
+     * removing a backend moves as few clients as possible.
      */
     CLIENT_HASH;
 
     /**
-     * As people write it: {@code round-robin}, {@code least-flows}, {@code client-hash}.
+     * Parses {@code round-robin}, {@code least-flows} or {@code client-hash}.
      *
-     * @throws IllegalArgumentException naming what was given and what is allowed
+     * @throws IllegalArgumentException if the text is none of these
      */
     public static Strategy parse(String text) {
         return switch (text) {
@@ -24,11 +27,11 @@ public enum Strategy {
             case "client-hash" -> CLIENT_HASH;
             default ->
                 throw new IllegalArgumentException(
-                        "strategy \"" + text + "\": allowed are round-robin, least-flows and client-hash");
+                        "unknown strategy \"" + text + "\": expected round-robin, least-flows or client-hash");
         };
     }
 
-    /** As {@link #parse} reads it. */
+    /** Returns the form that {@link #parse} accepts. */
     public String text() {
         return switch (this) {
             case ROUND_ROBIN -> "round-robin";

@@ -5,26 +5,33 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
 /**
- * What a TCP packet does to its flow. The flow notes the sequence number that follows all that either side has sent, by which a RST is judged: a host
- * ends a connection only for a RST with exactly the number that it expects next, and answers one that is merely near with a challenge (RFC
- * 5961 section 3.2).
- *
+ * Updates a flow's state for a TCP segment. The flow tracks the next sequence number in each direction in order to
+ * validate RSTs. A host aborts a connection only if a RST has exactly the expected sequence number, and responds to
+ * other in-window RSTs with a challenge ACK (RFC 5961 section 3.2).
  * <ul>
- *   <li>A RST behind all that its side has sent closes the flow.
- *   <li>One that is near may end the connection, if packets were lost. The flow is then kept as long as a closed one, and another packet brings it
- *       back, as in Linux' conntrack ({@code nf_conntrack_tcp_packet} in net/netfilter/nf_conntrack_proto_tcp.c).
- *   <li>Any other is of no connection that there is, and changes nothing.
+ *   <li>A RST with exactly the sender's next sequence number closes the flow.
+ *   <li>A RST within the window may abort the connection if packets were lost. The flow gets the timeout of a closed
+ *       flow, and any further packet restores it, as in Linux conntrack ({@code nf_conntrack_tcp_packet} in
+ *       net/netfilter/nf_conntrack_proto_tcp.c).
+ *   <li>Any other RST belongs to no current connection and is ignored.
  * </ul>
  *
- * <p>The flow's shard is locked.
+ * <p>Callers must hold the lock of the flow's shard.
  */
 final class TcpFlow {
-    /** What receive windows grow to by themselves: {@code tcp_rmem} of Linux 6.16, which is larger than before. */
+    /**
+     * The largest auto-tuned receive window: the {@code tcp_rmem} maximum of Linux 6.16, which is higher than in
+     * earlier versions.
+     */
     private static final int WINDOW = 32 << 20;
 
     private TcpFlow() {}
 
-    /** @param tcp where the packet's TCP header is */
+    /**
+     * Updates the flow for a segment from the client.
+     *
+     * @param tcp the offset of the TCP header
+     */
     static void takeFromClient(
             PacketBatch batch,
             int index,
@@ -45,14 +52,18 @@ final class TcpFlow {
             return;
         }
         int end = TcpReset.endOf(batch, index, tcp);
-        // another connection's SYN counts when the backend has accepted it
+        // The SYN of a new connection on this port takes effect only when the backend accepts it.
         if (state == FlowState.OPENING || (flags & TcpHeader.FLAG_SYN) == 0 && end - known > 0) {
             FlowRecord.setToBackend(records, at, end);
         }
         FlowTable.advance(shard, record, FlowState.afterClient(state, flags), ticks, now);
     }
 
-    /** @param tcp where the packet's TCP header is */
+    /**
+     * Updates the flow for a segment from the backend.
+     *
+     * @param tcp the offset of the TCP header
+     */
     static void takeFromBackend(
             PacketBatch batch,
             int index,
@@ -69,7 +80,7 @@ final class TcpFlow {
         int acknowledgment = TcpHeader.acknowledgment(batch.memory(), tcp);
         int known = FlowRecord.toClient(records, at);
         if ((flags & TcpHeader.FLAG_RST) != 0) {
-            // what refuses a SYN is known by what it acknowledges (RFC 9293 section 3.10.7.3)
+            // A RST that refuses a SYN is validated by its acknowledgment number (RFC 9293 section 3.10.7.3).
             int distance = state == FlowState.OPENING
                     ? acknowledgment - FlowRecord.toBackend(records, at)
                     : TcpHeader.sequence(batch.memory(), tcp) - known;
@@ -77,7 +88,7 @@ final class TcpFlow {
             return;
         }
         int end = TcpReset.endOf(batch, index, tcp);
-        if (FlowState.isAccepted(flags)) { // perhaps in the place of a connection that nobody has ended
+        if (FlowState.isAccepted(flags)) { // The new connection may replace one that was never closed.
             FlowRecord.setToClient(records, at, end);
             FlowRecord.setToBackend(records, at, acknowledgment);
         } else if (state == FlowState.OPENING || end - known > 0) {

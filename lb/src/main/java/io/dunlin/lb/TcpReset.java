@@ -9,18 +9,18 @@ import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
-/** TCP segments that end a connection (RFC 9293 section 3.10.7.1). */
+/** Builds TCP RST segments (RFC 9293 section 3.10.7.1). */
 final class TcpReset {
     private static final int TTL = 64;
 
     private TcpReset() {}
 
     /**
-     * Turns a TCP packet that passed IpCheck into the RST that answers it, in place.
+     * Replaces a TCP packet that passed {@code IpCheck} with the RST that responds to it, in place.
      *
-     * @param packet what it is
-     * @param answer gets what it becomes
-     * @return false if it is a RST itself, which nothing answers: the packet is as it was
+     * @param packet the tuple of the packet
+     * @param answer receives the tuple of the RST
+     * @return false if the packet is itself a RST, which is never answered; the packet is then unchanged
      */
     static boolean answer(PacketBatch batch, int index, Ends packet, Ends answer) {
         Memory memory = batch.memory();
@@ -41,7 +41,7 @@ final class TcpReset {
         return true;
     }
 
-    /** The sequence number that follows all that a TCP packet or super-packet holds. */
+    /** Returns the sequence number that follows the contents of a TCP packet or GSO packet. */
     static int endOf(PacketBatch batch, int index, int tcp) {
         Memory memory = batch.memory();
         int flags = TcpHeader.flags(memory, tcp);
@@ -53,9 +53,9 @@ final class TcpReset {
     }
 
     /**
-     * Adds a RST from one end to the other to a batch that is not full.
+     * Appends a RST with the given tuple to a batch, which must not be full.
      *
-     * @return its index
+     * @return the index of the RST in the batch
      */
     static int append(PacketBatch batch, Ends ends, int sequence, int acknowledgment) {
         int reset = TcpHeader.FLAG_RST | TcpHeader.FLAG_ACK;

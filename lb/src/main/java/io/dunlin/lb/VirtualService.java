@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service as the data path knows it: by a number that no other ever gets, with its backends sorted out. Immutable but for the cursors, which
- * all snapshots it is part of share.
+ * The data path's view of a service, with an ID that is never reused and precomputed lists of eligible backends.
+ * Immutable except for the round-robin cursors, which all snapshots of the service share.
  *
- * <p>What each packet needs lies in the object itself: among ten thousand services, any other object would be one more that has to be waited for
- * (docs/adr/0021).
+ * <p>The values needed for every packet are stored inline. With ten thousand services, each additional object would
+ * cost a cache miss (docs/adr/0021).
  */
 final class VirtualService {
-    /** Result of {@link #target} where the service does not offer the port. */
+    /** The result of {@link #target} for a port that the service does not expose. */
     static final int NO_PORT = -1;
 
     private final int id;
@@ -25,18 +25,21 @@ final class VirtualService {
     private final Candidates ipv6;
     private final FlowClock.Timeouts timeouts;
 
-    // the VIPs' halves; 0 in both, the unspecified address, stands for none
+    // The halves of the VIPs. The unspecified address (both halves 0) means that there is no VIP.
     private final long vip4Low;
     private final long vip6High;
     private final long vip6Low;
 
-    /** Bit n: the member whose number is {@link #firstMember} + n keeps its flows, whatever the time. Those further away are not in it. */
+    /**
+     * A bit set of healthy members, in which bit n represents the member with ID {@link #firstMember} + n. Members
+     * outside this range of 64 IDs are omitted.
+     */
     private final long sound;
 
-    /** The lowest number of a member. */
+    /** The lowest member ID. */
     private final int firstMember;
 
-    /** Those that new flows of one IP version may go to, and how one is chosen. */
+    /** The backends that are eligible for new flows of one IP version, and the selector that picks one. */
     private static final class Candidates {
         private final AtomicLong cursor;
         private final Member[] members;
@@ -61,9 +64,11 @@ final class VirtualService {
     }
 
     /**
-     * @param members of the service's backends, in their order
-     * @param before the same service until now; null if it is new
-     * @param node the one that this table is for
+     * Creates a snapshot of a service.
+     *
+     * @param members the members for the service's backends, in the same order
+     * @param before the previous snapshot of the service, or null if the service is new
+     * @param node the name of the local node
      */
     VirtualService(int id, Service service, List<Member> members, @Nullable VirtualService before, String node) {
         this.id = id;
@@ -102,43 +107,44 @@ final class VirtualService {
         return members;
     }
 
-    /** Whether there is an address that clients of an IP version know it by. */
+    /** Returns whether the service has a VIP of the given IP version. */
     boolean hasVip(boolean ipv4) {
         return vipLow(ipv4) != 0 || vipHigh(ipv4) != 0;
     }
 
-    /** Upper half of that address. */
+    /** Returns the upper 64 bits of the VIP of the given IP version. */
     long vipHigh(boolean ipv4) {
         return ipv4 ? 0 : vip6High;
     }
 
-    /** Lower half of that address. */
+    /** Returns the lower 64 bits of the VIP of the given IP version. */
     long vipLow(boolean ipv4) {
         return ipv4 ? vip4Low : vip6Low;
     }
 
     /**
-     * Whether the member with that number is known to keep its flows. False proves nothing: it has to be looked at. For nearly all packets it is
-     * true, and spares them the member, which among many services is not near the processor.
+     * Returns whether the member with the given ID is known to be healthy. If the result is false, the caller must
+     * check the member itself. This fast path covers nearly all packets, and avoids a cache miss on the member when
+     * there are many services.
      */
     boolean isSound(int member) {
         int n = member - firstMember;
         return n >= 0 && n < Long.SIZE && (sound >>> n & 1) != 0;
     }
 
-    /** Whether a flow of the service has been without a packet for longer than it may. */
+    /** Returns whether a flow of this service has been idle for longer than its timeout. */
     boolean hasForgotten(Memory records, int at, long nowNanos) {
         int idle = FlowClock.ticks(nowNanos) - FlowRecord.lastSeen(records, at);
         return idle > FlowState.timeout(FlowRecord.state(records, at), FlowRecord.protocol(records, at), timeouts);
     }
 
-    /** Has a flow forgotten as soon as a closed one, unless there is another packet. */
+    /** Makes a flow expire after the timeout of closed flows, unless another packet arrives. */
     void keepAsClosed(Memory records, int at, int ticks) {
         int timeout = FlowState.timeout(FlowRecord.state(records, at), FlowRecord.protocol(records, at), timeouts);
         FlowRecord.setLastSeen(records, at, ticks - Math.max(0, timeout - timeouts.closed()));
     }
 
-    /** Where backends listen for what comes to a port of the VIP; {@link #NO_PORT} if it is not offered. */
+    /** Returns the backend port for a port of the VIP, or {@link #NO_PORT} if the service does not expose it. */
     int target(int protocol, int port) {
         List<ServicePort> ports = service.ports();
         if (ports.isEmpty()) {
@@ -153,12 +159,12 @@ final class VirtualService {
         return NO_PORT;
     }
 
-    /** Backends that new flows may go to. */
+    /** Returns the number of backends that are eligible for new flows. */
     int candidates(boolean ipv4) {
         return (ipv4 ? this.ipv4 : ipv6).members.length;
     }
 
-    /** The candidate that a new flow goes to. There must be one. */
+    /** Returns the index of the candidate for a new flow. There must be at least one candidate. */
     int choose(boolean ipv4, long clientHigh, long clientLow) {
         BackendChoice choice = (ipv4 ? this.ipv4 : ipv6).choice;
         if (choice == null) {

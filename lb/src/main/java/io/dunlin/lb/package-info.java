@@ -1,6 +1,6 @@
 /**
- * Services that are balanced in the data path. {@link io.dunlin.lb.ServiceTable} says which services there are and who is behind them: an
- * immutable snapshot that the data path and the names read alike.
+ * Load balancing of services in the data path. {@link io.dunlin.lb.ServiceTable} is the immutable snapshot of services
+ * and their backends that both the data path and DNS read.
  */
 @NullMarked
 package io.dunlin.lb;

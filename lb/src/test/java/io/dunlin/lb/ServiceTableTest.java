@@ -64,7 +64,7 @@ class ServiceTableTest {
     void refusesAVipThatIsAnothers() {
         assertThatThrownBy(() -> table.with(
                         edit -> edit.putService(Service.named(BACK, "db").vip("10.0.0.5"))))
-                .hasMessage("VIP 10.0.0.5 of service \"db\" is that of service \"Web\": give it another");
+                .hasMessage("VIP 10.0.0.5 of service \"db\" is already used by service \"Web\": choose another VIP");
     }
 
     @Test
@@ -151,18 +151,19 @@ class ServiceTableTest {
 
     @Test
     void refusesWhatCannotBe() {
-        assertThatThrownBy(() -> Service.named(BACK, "a b")).hasMessageContaining("service name \"a b\": allowed are");
+        assertThatThrownBy(() -> Service.named(BACK, "a b"))
+                .hasMessageContaining("invalid service name \"a b\": expected");
         assertThatThrownBy(() -> WEB.vip("10.0.0.7")).hasMessageContaining("at most one of each IP version");
-        assertThatThrownBy(() -> WEB.port(ServicePort.tcp(80))).hasMessageContaining("offers port 80");
-        assertThatThrownBy(() -> ServicePort.tcp(0)).hasMessage("port 0:0: allowed are 1 to 65535");
+        assertThatThrownBy(() -> WEB.port(ServicePort.tcp(80))).hasMessageContaining("lists port 80 twice");
+        assertThatThrownBy(() -> ServicePort.tcp(0)).hasMessage("invalid port 0:0: expected 1 to 65535");
         assertThatThrownBy(() -> Backend.of("web.1", "node-01")).hasMessageContaining("has no address");
         assertThatThrownBy(() -> Backend.of("web.1", "node-01", VIP).weight(101))
-                .hasMessage("backend \"web.1\": weight 101: allowed are 1 to 100");
+                .hasMessage("invalid weight 101 for backend \"web.1\": expected 1 to 100");
         assertThatThrownBy(() -> WEB.backends(
                         List.of(WEB.backends().get(0), WEB.backends().get(0))))
                 .hasMessageContaining("has two backends \"web.1\"");
         assertThatThrownBy(() -> FlowTimeouts.DEFAULT.udp(Duration.ZERO))
-                .hasMessage("timeout of UDP flows PT0S: allowed are PT1S to PT168H");
+                .hasMessage("invalid timeout PT0S for UDP flows: expected PT1S to PT168H");
         assertThatThrownBy(() -> new Service(
                         BACK,
                         "x",

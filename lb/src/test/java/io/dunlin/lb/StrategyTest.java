@@ -33,10 +33,10 @@ class StrategyTest {
                 .allSatisfy(each -> assertThat(Service.Mode.parse(each.text())).isEqualTo(each));
         assertThatThrownBy(() -> Strategy.parse("ROUND_ROBIN"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("strategy \"ROUND_ROBIN\": allowed are round-robin, least-flows and client-hash");
+                .hasMessage("unknown strategy \"ROUND_ROBIN\": expected round-robin, least-flows or client-hash");
         assertThatThrownBy(() -> Service.Mode.parse("VIP"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("mode \"VIP\": allowed are vip and dnsrr");
+                .hasMessage("unknown mode \"VIP\": expected vip or dnsrr");
     }
 
     @Test

@@ -6,12 +6,15 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** What a name stands for: addresses of both families, and which is named first. Immutable but for the {@link Rotation}. */
+/**
+ * The IPv4 and IPv6 addresses that a name resolves to. Immutable except for the {@link Rotation}, which determines the
+ * first address of an answer.
+ */
 final class Addresses {
     static final Addresses NONE = new Addresses(List.of(), new Rotation());
 
     private final int[] ipv4;
-    /** Two for each address. */
+    /** The IPv6 addresses, as two words each. */
     private final long[] ipv6;
 
     private final Rotation rotation;

@@ -3,28 +3,31 @@ package io.dunlin.lb.dns;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Turns a query into its answer where it lies: the header is changed, the question stays as it was asked, to the case of its letters, and
- * records are put behind it. It belongs to one thread, is used over and over, and allocates nothing.
+ * Builds a DNS response in place over its query. The header is modified, the question is preserved including its letter
+ * case, and records are appended after it. Reusable, allocation-free and not thread-safe.
  *
- * <p>All records but those of RFC 1035's SOA are of the name that was asked for, which a pointer to the question stands for.
+ * <p>The owner name of the records is a compression pointer to the question (RFC 1035).
  */
 final class DnsAnswer {
-    /** Bytes of answers over UDP that we would take ourselves: what no path has to fragment (DNS flag day 2020). */
+    /**
+     * The UDP payload size advertised through EDNS, in bytes, which avoids fragmentation on common paths (DNS Flag Day
+     * 2020).
+     */
     static final int UDP_SIZE = 1232;
 
-    /** A record of an IPv4 address. */
+    /** The length of an A record, in bytes. */
     private static final int A_LENGTH = 16;
-    /** A record of an IPv6 address. */
+    /** The length of an AAAA record, in bytes. */
     private static final int AAAA_LENGTH = 28;
-    /** What stands before a record's data. */
+    /** The number of bytes that precede a record's data. */
     private static final int RECORD_HEADER = 12;
 
     private static final int OPT_LENGTH = 11;
 
-    /** To the name in the question, right behind the header. */
+    /** A compression pointer to the name in the question, which directly follows the header. */
     private static final int POINTER_TO_QUESTION = 0xc000 | DnsHeader.LENGTH;
 
-    /** The mailbox of nobody, as RFC 6303 section 3 has it for zones like these. */
+    /** The placeholder SOA mailbox that RFC 6303 section 3 specifies for locally served zones. */
     private static final byte[] NOBODY = DnsName.encode("nobody.invalid");
 
     private static final int SOA_NUMBERS = 20;
@@ -43,10 +46,10 @@ final class DnsAnswer {
     private int ttl;
 
     /**
-     * Begins with what was asked.
+     * Starts a response to the given query.
      *
-     * @param size bytes that the answer may have
-     * @param ttlSeconds of all its records
+     * @param size the maximum length of the response, in bytes
+     * @param ttlSeconds the TTL of all records
      */
     void begin(Memory memory, int at, DnsQuery query, int size, int ttlSeconds) {
         this.memory = memory;
@@ -65,7 +68,7 @@ final class DnsAnswer {
         flags |= more;
     }
 
-    /** All IPv4 addresses, as many as fit, beginning with the one whose turn it is. */
+    /** Adds as many A records as fit, starting at the next address in the rotation. */
     void addIpv4(Addresses addresses) {
         int count = addresses.ipv4Count();
         int fit = fit(count, A_LENGTH);
@@ -78,7 +81,7 @@ final class DnsAnswer {
         }
     }
 
-    /** All IPv6 addresses, as many as fit, beginning with the one whose turn it is. */
+    /** Adds as many AAAA records as fit, starting at the next address in the rotation. */
     void addIpv6(Addresses addresses) {
         int count = addresses.ipv6Count();
         int fit = fit(count, AAAA_LENGTH);
@@ -92,7 +95,10 @@ final class DnsAnswer {
         }
     }
 
-    /** Those that do not fit are left out, and that is said: some resolvers make do with the rest, all others ask over TCP. */
+    /**
+     * Returns how many records fit, and sets the TC flag if some do not. Some resolvers then use the partial answer,
+     * and the others retry over TCP.
+     */
     private int fit(int count, int length) {
         int fit = Math.min(count, (limit - end) / length);
         if (fit < count) {
@@ -102,7 +108,7 @@ final class DnsAnswer {
         return fit;
     }
 
-    /** The name of who has the address that was asked for. */
+    /** Adds a PTR record with the name of the queried address. */
     void addPointer(byte[] name) {
         writeRecordHeader(RecordType.PTR, name.length);
         memory.put(end + RECORD_HEADER, name);
@@ -111,8 +117,8 @@ final class DnsAnswer {
     }
 
     /**
-     * Says how long it may be remembered that there is nothing (RFC 2308): without this record it must not be at all. Each name is the
-     * top of a zone of its own, as whoever keeps the answer wants the record's name to be a part of the one that was asked for.
+     * Adds the SOA record without which a negative answer must not be cached (RFC 2308). Each name is presented as the
+     * apex of its own zone, because caches require the SOA owner to be a suffix of the queried name.
      */
     void addAuthority() {
         int data = end + RECORD_HEADER;
@@ -137,13 +143,13 @@ final class DnsAnswer {
     }
 
     /**
-     * Completes the message.
+     * Completes the response.
      *
-     * @return its bytes
+     * @return the length of the response, in bytes
      */
     int finish(DnsQuery query, int rcode) {
         if (query.hasEdns()) {
-            memory.u8(end, 0); // the root's name
+            memory.u8(end, 0); // The root name.
             memory.u16(end + 1, RecordType.OPT);
             memory.u16(end + 3, UDP_SIZE);
             memory.i32(end + 5, rcode >>> 4 << 24 | (query.isDnssecOk() ? 0x8000 : 0));

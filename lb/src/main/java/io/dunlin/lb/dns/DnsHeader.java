@@ -28,26 +28,29 @@ public final class DnsHeader {
     public static final int ADDITIONALS = 10;
     public static final int LENGTH = 12;
 
-    /** Of the flags: the message is a response. */
+    /** The QR flag: the message is a response. */
     public static final int RESPONSE = 0x8000;
-    /** Of the flags: the kind of query. */
+    /** The mask of the opcode, which is the kind of query, in the flags. */
     public static final int OPCODE = 0x7800;
-    /** Of the flags: the answer comes from the one that knows. */
+    /** The AA flag: the answer is authoritative. */
     public static final int AUTHORITATIVE = 0x0400;
-    /** Of the flags: there is more than fits. */
+    /** The TC flag: the message was truncated. */
     public static final int TRUNCATED = 0x0200;
-    /** Of the flags: ask others, too. */
+    /** The RD flag: the client requests recursion. */
     public static final int RECURSION_DESIRED = 0x0100;
-    /** Of the flags: others can be asked. */
+    /** The RA flag: the server supports recursion. */
     public static final int RECURSION_AVAILABLE = 0x0080;
-    /** Of the flags: signatures are not to be checked (RFC 4035 section 3.2.2). */
+    /** The CD flag: DNSSEC validation is disabled (RFC 4035 section 3.2.2). */
     public static final int CHECKING_DISABLED = 0x0010;
-    /** Of the flags: how it went, one of {@link Rcode}. */
+    /** The mask of the response code in the flags; see {@link Rcode}. */
     public static final int RCODE = 0x000f;
 
     private DnsHeader() {}
 
-    /** Whether {@code available} bytes hold a header: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes are enough for a header. The accessors rely on this check for their
+     * bounds.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
@@ -92,7 +95,7 @@ public final class DnsHeader {
         return memory.u16(at + ADDITIONALS);
     }
 
-    /** How many records each section has. */
+    /** Sets the number of entries in each section. */
     public static void setCounts(Memory memory, int at, int questions, int answers, int authorities, int additionals) {
         memory.u16(at + QUESTIONS, questions);
         memory.u16(at + ANSWERS, answers);

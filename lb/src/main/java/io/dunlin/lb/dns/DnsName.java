@@ -5,19 +5,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A name as messages have it (RFC 1035 section 3.1): labels, each behind its length, and an empty one at the end. This one can be read
- * over and over: it belongs to one thread, and allocates nothing. Letters are kept in lower case, as names are compared so (RFC 4343).
+ * A domain name in wire format (RFC 1035 section 3.1): length-prefixed labels, terminated by an empty label. Letters
+ * are stored in lower case, because names are case-insensitive (RFC 4343). Reusable, allocation-free and not
+ * thread-safe.
  *
- * <p>Names of questions are never compressed: there is nothing before them that a pointer could point to.
+ * <p>The name in a question is never compressed, because no earlier name exists to point to.
  */
 final class DnsName {
-    /** Bytes of the longest name, with all lengths (RFC 1035 section 2.3.4). */
+    /** The maximum length of a name in bytes, including the length bytes (RFC 1035 section 2.3.4). */
     static final int MAX_LENGTH = 255;
 
-    /** Bytes of the longest label. */
+    /** The maximum length of a label, in bytes. */
     static final int MAX_LABEL = 63;
 
-    /** The bits of a length that say that it is a pointer (RFC 1035 section 4.1.4). */
+    /** The bits of a length byte that mark a compression pointer (RFC 1035 section 4.1.4). */
     private static final int POINTER = 0xc0;
 
     private static final int NO_NAME = -1;
@@ -27,10 +28,10 @@ final class DnsName {
     private int hash;
 
     /**
-     * Reads the name at {@code at}.
+     * Reads the uncompressed name at offset {@code at}.
      *
-     * @param end behind the message
-     * @return where the name ends; negative if it is none
+     * @param end the end offset of the message
+     * @return the end offset of the name, or a negative value if it is malformed
      */
     int read(Memory memory, int at, int end) {
         int from = at;
@@ -58,7 +59,10 @@ final class DnsName {
         return NO_NAME;
     }
 
-    /** Where the name at {@code at}, compressed or not, ends; negative if it does not end before {@code end}. */
+    /**
+     * Returns the end offset of the possibly compressed name at {@code at}, or a negative value if it is malformed or
+     * extends past {@code end}.
+     */
     static int skip(Memory memory, int at, int end) {
         int from = at;
         while (from < end && from - at < MAX_LENGTH) {
@@ -77,17 +81,17 @@ final class DnsName {
         return NO_NAME;
     }
 
-    /** As {@link #hash(byte[])} of its bytes. */
+    /** Returns the same value as {@link #hash(byte[])} for the bytes of this name. */
     int hash() {
         return hash;
     }
 
-    /** Bytes of the name, the last of which is 0. */
+    /** Returns the length of the name in bytes, including the terminating zero. */
     int length() {
         return length;
     }
 
-    /** Where its bytes are, of which {@link #length} count. */
+    /** Returns the internal buffer, of which the first {@link #length} bytes are valid. */
     byte[] bytes() {
         return bytes;
     }
@@ -101,9 +105,9 @@ final class DnsName {
     }
 
     /**
-     * The name that a text with dots between its labels stands for.
+     * Encodes a dotted name in wire format.
      *
-     * @return empty if no name can be like this: it has an empty or overlong label, is too long, or not of ASCII
+     * @return an empty array if the name has an empty or overlong label, is too long, or is not ASCII
      */
     static byte[] encode(String text) {
         byte[] ascii = text.getBytes(StandardCharsets.US_ASCII);
@@ -125,7 +129,10 @@ final class DnsName {
         return name.length <= MAX_LENGTH && isAscii ? name : new byte[0];
     }
 
-    /** The same name in lower case. Lengths stay what they are: they are below all letters. */
+    /**
+     * Returns a lower-case copy of a name in wire format. Length bytes are unaffected, because they are smaller than
+     * any letter.
+     */
     static byte[] toLowerCase(byte[] name) {
         byte[] lower = name.clone();
         for (int i = 0; i < lower.length; i++) {

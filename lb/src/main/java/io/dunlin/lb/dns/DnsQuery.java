@@ -3,34 +3,36 @@ package io.dunlin.lb.dns;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * What a query asks for, read where it lies. It belongs to one thread, is read into over and over, and allocates nothing.
- *
+ * Parses a DNS query in place. Reusable, allocation-free and not thread-safe.
  * <pre>{@code
  * +---------------------+
  * |        Header       | DnsHeader
  * +---------------------+
- * |       Question      | one: name, type, class
+ * |       Question      | exactly one: name, type, class
  * +---------------------+
- * |  records of others  | of which the OPT record counts alone (EDNS, RFC 6891)
+ * |    Other records    | only the OPT record is used (EDNS, RFC 6891)
  * +---------------------+
  * }</pre>
  */
 final class DnsQuery {
-    /** Value of {@link #read}: nothing is to be answered. A response is never answered, or two servers could go on for ever. */
+    /**
+     * The result of {@link #read} for a message that must be ignored. Responses are never answered, because two servers
+     * could otherwise loop forever.
+     */
     static final int NO_ANSWER = -1;
 
-    /** Bytes that a message over UDP may have where nothing else was said (RFC 1035 section 4.2.1). */
+    /** The maximum size of a UDP message without EDNS, in bytes (RFC 1035 section 4.2.1). */
     static final int LEAST_UDP_SIZE = 512;
 
-    /** Records beside the question that are looked at; queries have one or two. */
+    /** The maximum number of records after the question. Real queries have at most two. */
     static final int MAX_RECORDS = 16;
 
     private static final int TYPE_AND_CLASS = 4;
-    /** Bytes of a record behind its name: type, class, time to live, and the length of what follows. */
+    /** The length of the fixed fields after a record's name: type, class, TTL and data length. */
     private static final int RECORD_LENGTH = 10;
 
     private static final int DNSSEC_OK = 0x8000;
-    /** The only version there is. */
+    /** The only EDNS version that is defined. */
     private static final int EDNS_VERSION = 0;
 
     private final DnsName name = new DnsName();
@@ -43,9 +45,9 @@ final class DnsQuery {
     private boolean isDnssecOk;
 
     /**
-     * Reads the message at {@code at}.
+     * Parses the message at offset {@code at}.
      *
-     * @return {@link Rcode#NOERROR}, or with what it is to be refused, or {@link #NO_ANSWER}
+     * @return {@link Rcode#NOERROR}, the response code with which to reject the query, or {@link #NO_ANSWER}
      */
     int read(Memory memory, int at, int length) {
         hasQuestion = false;
@@ -60,7 +62,7 @@ final class DnsQuery {
         if ((flags & DnsHeader.OPCODE) != 0) {
             return Rcode.NOTIMP;
         }
-        // Several questions are none that could be answered: one response code would be for all (RFC 9619).
+        // Multiple questions cannot be answered, because they would share one response code (RFC 9619).
         if (DnsHeader.questions(memory, at) != 1 || (flags & DnsHeader.TRUNCATED) != 0) {
             return Rcode.FORMERR;
         }
@@ -107,7 +109,10 @@ final class DnsQuery {
         return Rcode.NOERROR;
     }
 
-    /** In an OPT record the class is the size of messages, and the time to live holds flags (RFC 6891 section 6.1.3). */
+    /**
+     * Reads an OPT record, whose class field holds the UDP payload size and whose TTL field holds flags (RFC 6891
+     * section 6.1.3).
+     */
     private void readEdns(Memory memory, int fields) {
         hasEdns = true;
         udpSize = Math.max(LEAST_UDP_SIZE, memory.u16(fields + 2));
@@ -118,12 +123,12 @@ final class DnsQuery {
         return name;
     }
 
-    /** Whether it has a question that could be read. */
+    /** Returns whether the query has a well-formed question. */
     boolean hasQuestion() {
         return hasQuestion;
     }
 
-    /** Behind the question; behind the header where there is none. */
+    /** Returns the end offset of the question, or of the header if there is no question. */
     int questionEnd() {
         return questionEnd;
     }
@@ -140,12 +145,12 @@ final class DnsQuery {
         return hasEdns;
     }
 
-    /** Bytes that the answer may have over UDP, as far as it is the asker's to say: 512 or more. */
+    /** Returns the largest UDP response that the client accepts, in bytes; at least 512. */
     int udpSize() {
         return udpSize;
     }
 
-    /** Whether the asker understands signatures, which the answer has to repeat (RFC 3225 section 3). */
+    /** Returns whether the query has the DNSSEC OK bit, which the response must echo (RFC 3225 section 3). */
     boolean isDnssecOk() {
         return isDnssecOk;
     }

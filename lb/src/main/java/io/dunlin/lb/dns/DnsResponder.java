@@ -4,23 +4,26 @@ import io.dunlin.vxlan.wire.Memory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers queries for the names of a network, where they lie:
- *
+ * Answers DNS queries for the names of a network, in place:
  * <ol>
- *   <li>is it a query, and one that can be understood ({@link DnsQuery})
- *   <li>is the name one of the network's, or of one of its addresses ({@link Zone})
- *   <li>if so, the answer takes the query's place ({@link DnsAnswer}); if not, it is for others to know, or nobody
+ *   <li>Parse and validate the query ({@link DnsQuery}).
+ *   <li>Look up the name, or the address for a reverse query ({@link Zone}).
+ *   <li>If the name belongs to the network, overwrite the query with the response ({@link DnsAnswer}). Otherwise leave
+ *       it to an upstream server, or respond with NXDOMAIN in an internal network.
  * </ol>
  *
- * <p>Belongs to one thread; workers have one each. Allocates nothing.
+ * <p>Not thread-safe: each worker has its own instance. Allocation-free.
  */
 public final class DnsResponder {
-    /** There is nothing to be said: it was no query. */
+    /** The result which means that the message is not a query and gets no response. */
     public static final int NO_ANSWER = -1;
-    /** The name is none of the network's: the query is as it was, to be sent on. */
+    /**
+     * The result which means that the name is outside the network. The query is unchanged and should be forwarded
+     * upstream.
+     */
     public static final int ASK_UPSTREAM = -2;
 
-    /** Bytes of the longest message over TCP (RFC 1035 section 4.2.2). */
+    /** The maximum length of a message over TCP, in bytes (RFC 1035 section 4.2.2). */
     public static final int MAX_MESSAGE = 65_535;
 
     private final DnsQuery query = new DnsQuery();
@@ -30,12 +33,13 @@ public final class DnsResponder {
     public DnsResponder() {}
 
     /**
-     * Answers a query that came in a datagram. The answer has at most the bytes that the query allows, 512 where it does not say.
+     * Answers a query received over UDP. The response is limited to the query's EDNS payload size, or to 512 bytes
+     * without EDNS.
      *
-     * @param at where the message begins
-     * @param length its bytes
-     * @param room bytes that its answer may have there at most, 512 or more
-     * @return bytes of the answer, {@link #NO_ANSWER} or {@link #ASK_UPSTREAM}
+     * @param at the offset of the message
+     * @param length the length of the message, in bytes
+     * @param room the buffer space available for the response, at least 512 bytes
+     * @return the length of the response, {@link #NO_ANSWER} or {@link #ASK_UPSTREAM}
      */
     public int answerDatagram(Memory memory, int at, int length, int room, Zone zone) {
         int fault = query.read(memory, at, length);
@@ -43,15 +47,18 @@ public final class DnsResponder {
     }
 
     /**
-     * Answers a query that came over TCP, as {@link #answerDatagram}, with all that fits.
+     * Answers a query received over TCP. Like {@link #answerDatagram}, but without the UDP size limit.
      *
-     * @param room bytes that its answer may have there at most, 512 or more
+     * @param room the buffer space available for the response, at least 512 bytes
      */
     public int answerStream(Memory memory, int at, int length, int room, Zone zone) {
         return answer(query.read(memory, at, length), memory, at, Math.min(room, MAX_MESSAGE), zone);
     }
 
-    /** Turns a query into the answer that no server could be asked, with room for {@link #answerDatagram}'s least answer. */
+    /**
+     * Overwrites a query with a SERVFAIL response, for when no upstream server answered. The buffer must have space for
+     * 512 bytes. Returns the length of the response, or {@link #NO_ANSWER}.
+     */
     public int fail(Memory memory, int at, int length) {
         int fault = query.read(memory, at, length);
         if (fault == DnsQuery.NO_ANSWER) {
@@ -64,8 +71,8 @@ public final class DnsResponder {
 
     private int answer(int fault, Memory memory, int at, int size, Zone zone) {
         if (size < DnsQuery.LEAST_UDP_SIZE) {
-            throw new IllegalArgumentException(
-                    "room for an answer of " + size + " bytes: at least " + DnsQuery.LEAST_UDP_SIZE + " are wanted");
+            throw new IllegalArgumentException("response buffer of " + size + " bytes is too small: expected at least "
+                    + DnsQuery.LEAST_UDP_SIZE + " bytes");
         }
         if (fault == DnsQuery.NO_ANSWER) {
             return NO_ANSWER;
@@ -93,7 +100,10 @@ public final class DnsResponder {
         return zone.isInternal() ? nothing(Rcode.NXDOMAIN) : ASK_UPSTREAM;
     }
 
-    /** Who asks for {@link RecordType#ANY} is given one set of records (RFC 8482 section 4.1). */
+    /**
+     * Responds with address records. A query for {@link RecordType#ANY} receives only one record set (RFC 8482 section
+     * 4.1).
+     */
     private int answerWith(Addresses addresses) {
         boolean isAny = isAny();
         if (addresses.ipv4Count() > 0 && (isAny || query.type() == RecordType.A)) {
@@ -107,7 +117,11 @@ public final class DnsResponder {
         return answer.finish(query, Rcode.NOERROR);
     }
 
-    /** @param owner null: nobody has the address */
+    /**
+     * Responds to a reverse query.
+     *
+     * @param owner the name of the address, or null if the address is unassigned
+     */
     private int answerWith(byte @Nullable [] owner) {
         if (owner == null) {
             return nothing(Rcode.NXDOMAIN);

@@ -8,12 +8,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code hosts} line of nsswitch.conf(5), which says where the GNU C library looks for names. Some of its services ask a daemon of the host over a
- * Unix socket, which no network namespace holds back: the daemon answers for the host's networks, and the namespace's resolv.conf is never read.
+ * Edits the {@code hosts} line of nsswitch.conf(5), which lists where glibc looks up host names. Some NSS services
+ * query a host daemon over a Unix socket, which network namespaces do not isolate. The daemon then answers for the
+ * host's networks, and the namespace's resolv.conf is never read.
  */
 final class HostsLookup {
     /**
-     * Services that ask the host's systemd-resolved (nss-resolve(8)), systemd-machined (nss-mymachines(8)), Avahi (nss-mdns) and winbindd (Samba).
+     * The NSS services that query a host daemon: systemd-resolved (nss-resolve(8)), systemd-machined
+     * (nss-mymachines(8)), Avahi (nss-mdns) and winbindd (Samba).
      */
     private static final Set<String> OF_THE_HOST = Set.of(
             "resolve",
@@ -28,16 +30,16 @@ final class HostsLookup {
 
     private static final String DNS = "dns";
     private static final Pattern LINE = Pattern.compile("(?m)^([ \t]*hosts[ \t]*:)([^#\n]*?)(?=[ \t]*(?:#|$))");
-    /** A service, or what to do after the one before it, as in {@code [!UNAVAIL=return]}. */
+    /** Matches a service name, or an action for the preceding service such as {@code [!UNAVAIL=return]}. */
     private static final Pattern WORD = Pattern.compile("\\[[^]]*]|[^\\s\\[]+");
 
     private HostsLookup() {}
 
     /**
-     * Has names asked of the servers in resolv.conf instead of the host's daemons. All else stays as it is.
+     * Rewrites nsswitch.conf to use the servers in resolv.conf instead of host daemons. Everything else is preserved.
      *
-     * @param file the host's nsswitch.conf
-     * @return null: the file asks no such daemon
+     * @param file the contents of the host's nsswitch.conf
+     * @return the new contents, or null if the file uses no host daemon
      */
     static @Nullable String withoutDaemons(String file) {
         var changed = new StringBuilder();
@@ -51,7 +53,10 @@ final class HostsLookup {
         return hasDaemons ? line.appendTail(changed).toString() : null;
     }
 
-    /** The line's words; empty ones in place of the host's daemons, and DNS in place of the first where there is none. */
+    /**
+     * Returns the words of the line, with an empty string in place of each host daemon. If the line lacks {@code dns},
+     * that is inserted at the position of the first daemon.
+     */
     private static List<String> services(String words) {
         List<String> all =
                 WORD.matcher(words).results().map(word -> word.group()).toList();

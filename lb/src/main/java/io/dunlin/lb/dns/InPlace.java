@@ -9,16 +9,17 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /**
- * Writes a small text file without replacing it. {@code ip netns exec} binds a file of {@code /etc/netns} once, and its programs see that file for as
- * long as they run: a new one in its place is invisible to them.
+ * Overwrites a small text file without replacing its inode. {@code ip netns exec} bind-mounts the files in
+ * {@code /etc/netns} once, so running programs would never see a replacement file.
  *
- * <p>A reader finds the old text or the new one, with blank lines behind it at worst. The length changes only while blank lines are at the end, and the
- * text itself is written by one system call. A process that is killed in between leaves a file that can be read.
+ * <p>A reader sees either the old or the new text, at worst followed by blank lines. The length changes only while the
+ * file ends in blank lines, and the text is written with a single system call. The file stays valid if the process is
+ * killed between the steps.
  */
 final class InPlace {
     private InPlace() {}
 
-    /** Gives the file this text, and makes it if there is none. Does not follow a symbolic link. */
+    /** Writes the text to the file, creating it if necessary. Does not follow symbolic links. */
     static void write(Path file, byte[] text) throws IOException {
         try (var channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
@@ -41,7 +42,7 @@ final class InPlace {
 
     private static void write(FileChannel channel, int at, byte[] bytes) throws IOException {
         var buffer = ByteBuffer.wrap(bytes);
-        while (buffer.hasRemaining()) { // once, but on a full disk
+        while (buffer.hasRemaining()) { // One iteration suffices unless the disk is full.
             channel.write(buffer, at + buffer.position());
         }
     }

@@ -10,32 +10,32 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Turns a DNS query to the gateway address, a UDP packet to port 53, into its answer, in place. For packets that passed {@code IpCheck}.
- * Allocates nothing.
+ * Replaces a DNS query packet, sent over UDP to port 53 of the gateway address, with its response in place. Packets
+ * must have passed {@code IpCheck}. Allocation-free.
  */
 public final class NameAnswer {
-    /** The port that queries go to. */
+    /** The DNS port. */
     public static final int PORT = 53;
 
     private static final int TTL = 64;
 
-    /** What became of a packet. */
+    /** The result of processing a packet. */
     public enum Outcome {
-        /** It is the answer now, to be sent where it came from. */
+        /** The packet was replaced by the response; return it to the sender. */
         ANSWERED,
-        /** It is a query as before, for what the network does not know: {@link UpstreamQuery#of}. */
+        /** The packet is an unchanged query for an external name; forward it with {@link UpstreamQuery#of}. */
         ASK_UPSTREAM,
-        /** It is as before: no query, or not one in one whole packet with a right checksum. */
+        /** The packet is unchanged, because it is not a query, is fragmented or has a bad checksum. */
         NO_QUERY
     }
 
     private NameAnswer() {}
 
     /**
-     * Looks whether the packet is a query, and answers it.
+     * Answers the packet if it is a DNS query.
      *
-     * @param mtu bytes that the answer may have with its headers: 576 or more
-     * @param zone the names of the packet's network
+     * @param mtu the maximum length of the response including its headers, at least 576 bytes
+     * @param zone the zone of the packet's network
      */
     public static Outcome answer(PacketBatch batch, int index, int mtu, DnsResponder responder, Zone zone) {
         if (!isQuery(batch, index) || !batch.hasRoom(index, mtu)) {
@@ -70,7 +70,7 @@ public final class NameAnswer {
                 || batch.isSuperPacket(index)) {
             return false;
         }
-        // no options and no extension headers, which nobody asks for names with: so in IPv6 no fragment, too
+        // Resolvers use neither IP options nor extension headers. Rejecting the latter also rejects IPv6 fragments.
         boolean isWhole = IpHeader.version(memory, ip) == 4
                 ? udp == ip + Ipv4Header.LENGTH && !Ipv4Header.isFragment(memory, ip)
                 : udp == ip + Ipv6Header.LENGTH;
@@ -79,7 +79,7 @@ public final class NameAnswer {
 
     private static boolean isChecksumRight(Memory memory, int ip, int udp) {
         if (UdpHeader.checksum(memory, udp) == 0) {
-            return IpHeader.version(memory, ip) == 4; // in IPv6 there has to be one (RFC 8200 section 8.1)
+            return IpHeader.version(memory, ip) == 4; // The UDP checksum is mandatory in IPv6 (RFC 8200 section 8.1).
         }
         int bytes = UdpHeader.datagramLength(memory, udp);
         return InternetChecksum.isRight(InternetChecksum.pseudoHeader(memory, ip, IpProtocol.UDP, bytes)
@@ -102,10 +102,10 @@ public final class NameAnswer {
         complete(memory, ip, udp, bytes);
     }
 
-    /** Sets the checksum of a UDP packet that has none yet. */
+    /** Computes and sets the checksum of a UDP packet whose checksum field is zero. */
     static void complete(Memory memory, int ip, int udp, int bytes) {
         int checksum = InternetChecksum.finish(InternetChecksum.pseudoHeader(memory, ip, IpProtocol.UDP, bytes)
                 + InternetChecksum.sum(memory, udp, bytes));
-        UdpHeader.setChecksum(memory, udp, checksum == 0 ? 0xffff : checksum); // zero stands for none (RFC 768)
+        UdpHeader.setChecksum(memory, udp, checksum == 0 ? 0xffff : checksum); // Zero means "no checksum" (RFC 768).
     }
 }

@@ -3,15 +3,16 @@ package io.dunlin.lb.dns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is known of one name. Immutable; entries of one bucket are a chain.
+ * The DNS data of one name. Immutable; the entries of a hash bucket form a linked list.
  *
- * @param name in lower case
- * @param byKind what it stands for, by the kind's place: {@code a.b} may be an endpoint, and at once the endpoint {@code a} of network
- *     {@code b}
- * @param addresses what is to be answered: the first of these
- * @param below how many names that stand for something end with this one: it exists even if it stands for nothing (RFC 8020)
+ * @param name the name in wire format and lower case
+ * @param byKind the addresses for each kind of name. For example, {@code a.b} may be both an endpoint with that name
+ *     and the endpoint {@code a} of network {@code b}
+ * @param addresses the addresses to answer with, which are the first non-null element of {@code byKind}
+ * @param below the number of defined names below this one. If positive, this name exists even if it is not defined
+ *     itself (an empty non-terminal, RFC 8020)
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared, never changed
+@SuppressWarnings("ArrayRecordComponent") // The arrays are never compared or modified.
 record NameEntry(
         byte[] name,
         @Nullable Addresses[] byKind,
@@ -20,7 +21,7 @@ record NameEntry(
         @Nullable NameEntry next) {
     private static final @Nullable Addresses[] NOTHING = new Addresses[Kind.values().length];
 
-    /** What a name can be; the first that it is, it is to those who ask. */
+    /** The kinds of names, in order of precedence. */
     enum Kind {
         SERVICE(0),
         SERVICE_OF_NETWORK(1),
@@ -36,7 +37,7 @@ record NameEntry(
         }
     }
 
-    /** A name that stands for nothing. */
+    /** Returns an entry for a name that has no definition. */
     static NameEntry named(byte[] name) {
         return new NameEntry(name, NOTHING, Addresses.NONE, 0, null);
     }

@@ -5,8 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries by name: a hash table that is never changed once it is published. An {@link Edit} copies the {@linkplain Pages pages} of buckets that it
- * writes to, and shares all chains but those it changes. A persistent tree would cost each lookup several cache lines instead of two and a hot one.
+ * An immutable hash table of entries by name. An {@link Edit} copies only the {@linkplain Pages pages} of buckets that
+ * it writes, and shares all unchanged chains. A lookup touches two cache lines plus one hot line, whereas a persistent
+ * tree would touch several.
  */
 final class NameIndex {
     static final NameIndex EMPTY = new NameIndex(Pages.blank(Pages.LEAST), 0);
@@ -38,14 +39,15 @@ final class NameIndex {
 
     private static int bucket(int hash, int buckets) {
         return hash * 0x9E37_79B9
-                >>> Integer.numberOfLeadingZeros(buckets - 1); // the upper bits, which all of the hash went into
+                // Use the upper bits, which depend on all bits of the hash.
+                >>> Integer.numberOfLeadingZeros(buckets - 1);
     }
 
     Edit edit() {
         return new Edit(this);
     }
 
-    /** Changes that become a new index. Belongs to one thread. */
+    /** A set of changes that produces a new index. Not thread-safe. */
     static final class Edit {
         private Pages.Edit<NameEntry> buckets;
         private int count;
@@ -59,7 +61,7 @@ final class NameIndex {
             return new NameIndex(buckets.commit(), count);
         }
 
-        /** What the name, in lower case, stands for as one of that kind. */
+        /** Returns the addresses of a lower-case name of the given kind, or null if there are none. */
         @Nullable
         Addresses get(byte[] name, Kind kind) {
             NameEntry entry = find(buckets, name);
@@ -67,10 +69,10 @@ final class NameIndex {
         }
 
         /**
-         * Lets the name stand for something else.
+         * Sets the addresses of a name of the given kind.
          *
-         * @param name in lower case
-         * @param addresses null: the name is none of that kind any more
+         * @param name the name in lower case
+         * @param addresses the new addresses, or null to remove the definition
          */
         void put(byte[] name, Kind kind, @Nullable Addresses addresses) {
             NameEntry before = find(buckets, name);
@@ -82,7 +84,7 @@ final class NameIndex {
             }
         }
 
-        /** Tells all names that this one ends with. */
+        /** Adjusts the descendant count of every ancestor of the name. */
         private void countBelow(byte[] name, int change) {
             for (int at = 1 + name[0]; name[at] != 0; at += 1 + name[at]) {
                 byte[] ancestor = Arrays.copyOfRange(name, at, name.length);

@@ -15,51 +15,53 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * DNS over TCP at the gateway address, in the packets' own path: for answers that are too long for UDP there is a TCP here that does this and
- * nothing else (RFC 9293, RFC 7766). Each packet of a workload becomes at most one, in place: the reply, which acknowledges and carries as
- * much of the answer as the peer has room for.
+ * Serves DNS over TCP at the gateway address, inside the data path. This is a minimal TCP implementation (RFC 9293, RFC
+ * 7766) for responses that are too long for UDP. Each packet from a workload is replaced in place by at most one reply,
+ * which acknowledges it and carries as much of the response as the peer's window allows.
  *
- * <p><b>No timers.</b> Between a workload and its node nothing is lost but where a queue is full, and whoever asks sends again what is not
- * acknowledged: a query is acknowledged by its answer alone, so that a lost answer is asked for again. A connection that nothing is heard of
- * makes room for others.
+ * <p><b>There are no timers.</b> Packets between a workload and its node are lost only when a queue is full, and the
+ * client retransmits unacknowledged data. A query is acknowledged only by its response, so losing the response makes
+ * the client retransmit the query. Idle connections are evicted when the limit is reached.
  *
- * <p>Belongs to one worker, to which a flow keeps. Allocates for each connection and query, which are few: clients come here where UDP said
- * that there is more.
+ * <p>Not thread-safe: each worker has its own instance, and a flow always stays on one worker. The class allocates per
+ * connection and per query. Both are rare, because clients use TCP only after a truncated UDP response.
  */
 public final class NameStreams {
-    /** Connections at once; beyond, the one that was quiet longest ends. */
+    /**
+     * The maximum number of concurrent connections. Beyond it, the connection that has been idle longest is evicted.
+     */
     public static final int MAX_CONNECTIONS = 128;
 
-    /** Connections of one workload at most, so that it leaves the others some. */
+    /** The maximum number of connections per workload, so that one workload cannot starve the others. */
     static final int MAX_PER_OWNER = 32;
 
     private static final int RST = 0x04;
     private static final int MSS_OPTION_LENGTH = 4;
-    /** Of a TCP header, behind the flags. */
+    /** The offset of the window field in the TCP header. */
     private static final int WINDOW = 14;
 
-    /** Smaller ones are not believed. */
+    /** The minimum segment size. A smaller advertised MSS is raised to this value. */
     private static final int LEAST_SEGMENT = 64;
 
     private static final int LEAST_MSS_IPV4 = 536;
     private static final int LEAST_MSS_IPV6 = 1220;
-    /** What became of a packet. */
+    /** The result of processing a packet. */
     public enum Outcome {
-        /** It is the reply now, to be sent where it came from. */
+        /** The packet was replaced by the reply; return it to the sender. */
         REPLY,
-        /** It is used up, and there is nothing to be said. */
+        /** The packet was consumed and needs no reply. */
         TAKEN,
-        /** As {@link #TAKEN}, and there is a {@link NameStreams#takeQuery query} for others. */
+        /** The packet was consumed, and a {@link NameStreams#takeQuery query} is ready to be forwarded upstream. */
         ASK_UPSTREAM,
-        /** It is as before: not one of these connections'. */
+        /** The packet is not DNS over TCP and is unchanged. */
         NO_STREAM
     }
 
-    /** A query that others have to answer; {@link NameStreams#answer} takes it back. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** A query to forward upstream. Pass it to {@link NameStreams#answer} together with the response. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     public record Query(Object connection, byte[] message, IpAddress asker) {}
 
-    /** Stands for a workload of which nothing else is known. */
+    /** Identifies a workload by its address, for callers that supply no owner. */
     private record Peer(int vni, IpAddress address) {}
 
     private final RandomGenerator random;
@@ -67,17 +69,21 @@ public final class NameStreams {
     private final List<StreamConnection> connections = new ArrayList<>();
     private @Nullable Query query;
 
-    /** @param random that nobody can foretell: of numbers that connections begin with (RFC 9293 section 3.4.1) */
+    /**
+     * Creates a server without connections.
+     *
+     * @param random an unpredictable source of initial sequence numbers (RFC 9293 section 3.4.1)
+     */
     public NameStreams(RandomGenerator random) {
         this.random = random;
     }
 
     /**
-     * Takes a packet of a connection to port 53 of the gateway address. For packets that passed {@code IpCheck}.
+     * Processes a TCP packet to port 53 of the gateway address. The packet must have passed {@code IpCheck}.
      *
      * @param vni the packet's network
-     * @param mtu bytes of the network's largest packet
-     * @param zone its names
+     * @param mtu the network's MTU, in bytes
+     * @param zone the network's zone
      */
     public Outcome answer(
             PacketBatch batch, int index, int vni, int mtu, DnsResponder responder, Zone zone, long nowNanos) {
@@ -86,9 +92,10 @@ public final class NameStreams {
     }
 
     /**
-     * As {@link #answer(PacketBatch, int, int, int, DnsResponder, Zone, long)}, for workloads that have several addresses.
+     * Like {@link #answer(PacketBatch, int, int, int, DnsResponder, Zone, long)}, for workloads that have several
+     * addresses.
      *
-     * @param owner the workload: it has a share of the connections, whatever addresses it asks from
+     * @param owner identifies the workload, so that its connection limit applies across all its addresses
      */
     public Outcome answer(
             PacketBatch batch,
@@ -119,7 +126,8 @@ public final class NameStreams {
         connection.lastNanos = nowNanos;
         int sequence = TcpHeader.sequence(memory, tcp);
         if ((flags & RST) != 0) {
-            if (sequence == connection.nextReceived()) { // any other may be a guess (RFC 5961 section 3.2)
+            // Any other RST may be a blind reset attack (RFC 5961 section 3.2).
+            if (sequence == connection.nextReceived()) {
                 connections.remove(connection);
             }
             return Outcome.TAKEN;
@@ -144,7 +152,7 @@ public final class NameStreams {
         return proceed(batch, index, connection, wantsReply, responder, zone);
     }
 
-    /** Takes what the packet carries. Whether it carries something, which has to be acknowledged. */
+    /** Consumes the packet's data and FIN. Returns whether it carried anything that must be acknowledged. */
     private static boolean receive(PacketBatch batch, int index, StreamConnection connection, int sequence, int flags) {
         Memory memory = batch.memory();
         int data = batch.transport(index) + TcpHeader.headerLength(memory, batch.transport(index));
@@ -176,7 +184,7 @@ public final class NameStreams {
             int length = connection.queryLength();
             int answer = length > 0 ? ask(connection, responder, zone) : length;
             if (answer == DnsResponder.ASK_UPSTREAM) {
-                return Outcome.ASK_UPSTREAM; // the answer will acknowledge it
+                return Outcome.ASK_UPSTREAM; // The response will acknowledge the query.
             }
             if (answer < 0) {
                 connections.remove(connection);
@@ -198,7 +206,7 @@ public final class NameStreams {
         return Outcome.REPLY;
     }
 
-    /** Bytes of the answer to the connection's next query, or what else {@link DnsResponder#answerStream} says. */
+    /** Answers the connection's next query, and returns the result of {@link DnsResponder#answerStream}. */
     private int ask(StreamConnection connection, DnsResponder responder, Zone zone) {
         byte[] asked = connection.takeQuery();
         message.put(0, asked);
@@ -210,24 +218,26 @@ public final class NameStreams {
         return answer;
     }
 
-    /** The query for others of the packet that was last {@linkplain #answer answered}. */
+    /**
+     * Returns and clears the query to forward upstream, after {@link #answer} returned {@link Outcome#ASK_UPSTREAM}.
+     */
     public Query takeQuery() {
         Query taken = query;
         if (taken == null) {
-            throw new IllegalStateException("no query is waiting to be taken");
+            throw new IllegalStateException("no upstream query is pending");
         }
         query = null;
         return taken;
     }
 
     /**
-     * Appends the packet with which the answer to a query begins.
+     * Appends the first packet of the response to a forwarded query.
      *
-     * @param batch that is not full
-     * @param answered what others said; null: nobody did, and the workload is told that
-     * @return the packet's index; negative if the connection is gone
+     * @param batch the batch to append to, which must not be full
+     * @param answered the upstream response, or null to respond with SERVFAIL
+     * @return the index of the packet, or a negative value if the connection no longer exists
      */
-    @SuppressWarnings("ReferenceEquality") // a connection is an identity
+    @SuppressWarnings("ReferenceEquality") // Connections are compared by identity.
     public int answer(PacketBatch batch, Query query, DnsResponder responder, byte @Nullable [] answered) {
         for (StreamConnection connection : connections) {
             if (connection == query.connection()) {
@@ -243,10 +253,10 @@ public final class NameStreams {
     }
 
     /**
-     * Turns a packet of a connection to any other port of the gateway address into the RST that refuses it, in place (RFC 9293 section 3.5.2). For
-     * packets that passed {@code IpCheck}. Allocates nothing but the addresses.
+     * Replaces a TCP packet to any other port of the gateway address with a RST, in place (RFC 9293 section 3.5.2). The
+     * packet must have passed {@code IpCheck}. Allocates only the address objects.
      *
-     * @return false: it is as before, and nothing is to be said
+     * @return false if no RST is due; the packet is then unchanged
      */
     public static boolean refuseOtherPort(PacketBatch batch, int index) {
         return isSegment(batch, index) && StreamReply.reset(batch, index);
@@ -257,7 +267,7 @@ public final class NameStreams {
                 && batch.memory().u16(batch.transport(index) + TcpHeader.DESTINATION_PORT) == NameAnswer.PORT;
     }
 
-    /** Whether it is a whole TCP packet, and right. */
+    /** Returns whether the packet is an unfragmented TCP segment with a valid checksum. */
     private static boolean isSegment(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
@@ -266,7 +276,7 @@ public final class NameStreams {
             return false;
         }
         boolean isIpv4 = IpHeader.version(memory, ip) == 4;
-        // no options and no extension headers, so in IPv6 no fragment, too
+        // Reject IP options and extension headers, which also rejects IPv6 fragments.
         boolean isWhole = isIpv4
                 ? tcp == ip + Ipv4Header.LENGTH && !Ipv4Header.isFragment(memory, ip)
                 : tcp == ip + Ipv6Header.LENGTH;
@@ -304,7 +314,10 @@ public final class NameStreams {
         return connection;
     }
 
-    /** Ends the connection that was quiet longest, of those of one workload if it has its share. */
+    /**
+     * Evicts the connection that has been idle longest if a limit is reached. A workload that has reached its own limit
+     * loses one of its own connections.
+     */
     private void makeRoom(Object owner) {
         long ofOwner = connections.stream()
                 .filter(connection -> connection.owner.equals(owner))

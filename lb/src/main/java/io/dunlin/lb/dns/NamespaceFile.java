@@ -17,11 +17,12 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * One kind of file that a node writes for network namespaces, such as {@code /etc/netns/NAME/resolv.conf}. It begins with three lines: the node, whether
- * the directory was made for it, and the {@linkplain WritingProcess process}. Files of others, or that others changed, stay as they are.
+ * Manages one kind of file that a node writes for network namespaces, such as {@code /etc/netns/NAME/resolv.conf}. The
+ * file starts with three marker lines: the node, whether the directory was created for the file, and the writing
+ * {@linkplain WritingProcess process}. Files that someone else wrote or modified are left untouched.
  *
- * <p>Programs that run see a file for as long as they run, so its content is changed {@linkplain InPlace in place}. What a killed node left is
- * {@linkplain #setAside set aside} under a hidden name, and becomes the namespace's file again when that gets one.
+ * <p>Running programs keep seeing the same inode, so updates are made {@linkplain InPlace in place}. A file left by a
+ * killed node is {@linkplain #setAside moved} to a hidden name, and is reused when the namespace next needs the file.
  */
 final class NamespaceFile {
     static final String ANY_NODE = "# dunlin node ";
@@ -30,11 +31,11 @@ final class NamespaceFile {
     static final String IN_DIRECTORY_OF_OTHERS =
             "# removed when the endpoint leaves; a file of your own in its place stays\n";
 
-    /** What hidden names begin with. */
+    /** The prefix of hidden file names. */
     private static final String HIDDEN = ".dunlin-";
 
     private static final int MARKER_LINES = 3;
-    /** Larger than any of ours. */
+    /** An upper bound on the size of any file that this class writes. */
     private static final int MAX_BYTES = 65_536;
 
     private final Path root;
@@ -44,9 +45,11 @@ final class NamespaceFile {
     private final Map<String, byte[]> written = new HashMap<>();
 
     /**
-     * @param root where each namespace has a directory
-     * @param file the file's name in there
-     * @param node whose files they are
+     * Creates the manager for one file name.
+     *
+     * @param root the directory that contains one subdirectory per namespace
+     * @param file the name of the file within each subdirectory
+     * @param node the name of the node that owns the files
      */
     NamespaceFile(Path root, String file, String node, WritingProcess process) {
         this.root = root;
@@ -63,16 +66,17 @@ final class NamespaceFile {
         return written.containsKey(namespace);
     }
 
-    /** Whether this node left a file there, and its directory was made for it. */
+    /** Returns whether this node left a file for the namespace, in a directory that was created for it. */
     boolean hasOwnDirectory(String namespace) throws IOException {
         return beginsWith(target(namespace), marker + IN_OWN_DIRECTORY);
     }
 
-    /** Writes the file unless others have one there. The directory exists. */
+    /** Writes the file unless someone else's file exists. The directory must exist. */
     Outcome write(String namespace, boolean isOwnDirectory, String text) throws IOException {
         byte[] content = content(isOwnDirectory, text);
         Path target = target(namespace);
-        Path complete = hidden(target); // in the directory it would be shown, too
+        // Stage the file outside the directory, whose entries would all be bind-mounted.
+        Path complete = hidden(target);
         try {
             InPlace.write(complete, content);
             Files.setPosixFilePermissions(complete, PosixFilePermissions.fromString("rw-r--r--"));
@@ -91,7 +95,10 @@ final class NamespaceFile {
         return (marker + directory + process.line() + text).getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** A link is made only where nothing is: so nobody's file is lost who writes one at the same time. */
+    /**
+     * Installs the file with a hard link, which fails if the target exists, so a concurrently written file is never
+     * overwritten.
+     */
     private Outcome put(Path complete, Path target, byte[] content) throws IOException {
         try {
             Files.createLink(target, complete);
@@ -105,7 +112,7 @@ final class NamespaceFile {
         }
     }
 
-    /** Changes the text of a file that was written. False: none was, or others have changed it. */
+    /** Updates a file that this instance wrote. Returns false if it wrote none, or if someone else has modified it. */
     boolean change(String namespace, boolean isOwnDirectory, String text) throws IOException {
         if (!isUnchanged(namespace)) {
             return false;
@@ -121,7 +128,7 @@ final class NamespaceFile {
         return own != null && Arrays.equals(read(target(namespace)), own);
     }
 
-    /** Removes the file that was written, unless others have changed it. */
+    /** Removes the file that this instance wrote, unless someone else has modified it. */
     void remove(String namespace) throws IOException {
         boolean isOurs = isUnchanged(namespace);
         written.remove(namespace);
@@ -136,7 +143,7 @@ final class NamespaceFile {
         return content.length >= first.length && Arrays.equals(content, 0, first.length, first, 0, first.length);
     }
 
-    /** Empty if it is no ordinary file of ordinary size. */
+    /** Returns the contents of a file, or an empty array if it is not a regular file or is too large. */
     private static byte[] read(Path target) throws IOException {
         if (!Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS) || Files.size(target) > MAX_BYTES) {
             return new byte[0];
@@ -145,16 +152,16 @@ final class NamespaceFile {
     }
 
     /**
-     * Whether a killed node left this file.
+     * Returns whether the file was left by a node that was killed.
      *
-     * @param process of the node that asks
+     * @param process the process of the calling node
      */
     static boolean isAbandoned(Path target, WritingProcess process) throws IOException {
         List<String> lines = markerOf(target);
         return lines.size() == MARKER_LINES && lines.getFirst().startsWith(ANY_NODE) && process.isGone(lines.getLast());
     }
 
-    /** Whether the file says that its directory was made for it. */
+    /** Returns whether the file's marker says that its directory was created for it. */
     static boolean isInOwnDirectory(Path target) throws IOException {
         List<String> lines = markerOf(target);
         return lines.size() == MARKER_LINES && lines.get(1).equals(IN_OWN_DIRECTORY.strip());
@@ -167,18 +174,21 @@ final class NamespaceFile {
                 .toList();
     }
 
-    /** Hides an abandoned file from programs that start, and keeps it for those that run. */
+    /** Hides an abandoned file from new programs, and preserves its inode for running ones. */
     static void setAside(Path target) throws IOException {
         Files.move(target, hidden(target), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Whether the file is set aside, or was not complete yet when its node was killed; 0.1.0 had other names for these. */
+    /**
+     * Returns whether the file was set aside, or was still being staged when its node was killed. Also recognizes the
+     * names used by version 0.1.0.
+     */
     static boolean isHidden(Path path) {
         String name = String.valueOf(path.getFileName());
         return name.startsWith(HIDDEN) || name.startsWith(".resolv") && name.endsWith(".dunlin");
     }
 
-    /** Where a namespace's file is when it is not to be seen: beside the directories, under a name of fixed length. */
+    /** Returns the hidden path of a namespace's file: a fixed-length name next to the namespace directories. */
     private static Path hidden(Path target) throws NoSuchFileException {
         Path directory = target.getParent();
         Path root = directory == null ? null : directory.getParent();

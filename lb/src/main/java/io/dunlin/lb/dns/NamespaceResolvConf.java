@@ -15,25 +15,27 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The resolv.conf of network namespaces, as {@code ip netns exec} shows it to what it starts: {@code /etc/netns/NAME/resolv.conf}. Written
- * where none stands, changed in place, removed at the end, and never one that others wrote or changed. Where the host's nsswitch.conf has names asked of
- * a daemon of the host, the namespace gets one of its own, which has them asked of the servers in its resolv.conf.
+ * Manages {@code /etc/netns/NAME/resolv.conf}, which {@code ip netns exec} presents to the programs that it starts. The
+ * file is written only if none exists, updated in place, and removed afterwards. A file that someone else wrote or
+ * modified is never touched. If the host's nsswitch.conf resolves names through a host daemon, the namespace also gets
+ * its own nsswitch.conf, which uses the servers in resolv.conf.
  *
- * <p>Belongs to one thread at a time. Whether a file was changed is looked at right before it is removed, which is not one step with it.
+ * <p>Not thread-safe. A file is checked for modifications immediately before its removal, but the two steps are not
+ * atomic.
  */
 public final class NamespaceResolvConf {
-    /** Where ip-netns(8) looks. */
+    /** The directory in which ip-netns(8) looks for per-namespace files. */
     public static final Path ROOT = Path.of("/etc/netns");
 
     private static final Path HOSTS_LOOKUP = Path.of("/etc/nsswitch.conf");
     private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,254}");
 
-    /** How it went. */
+    /** The result of writing a file. */
     public enum Outcome {
         WRITTEN,
-        /** In place of the one that this node left behind. */
+        /** A file that this node had left behind was overwritten. */
         TAKEN_OVER,
-        /** One stands there already: of others, or of another endpoint in this namespace. It stays. */
+        /** An existing file was kept. It belongs to someone else, or to another endpoint in the same namespace. */
         KEPT
     }
 
@@ -42,18 +44,26 @@ public final class NamespaceResolvConf {
     private final WritingProcess process;
     private final NamespaceFile servers;
     private final NamespaceFile lookup;
-    /** Namespaces whose directory was made for the files, by this or by the one that left them behind. */
+    /**
+     * The namespaces whose directory was created for the files, by this process or by the one that left them behind.
+     */
     private final Set<String> ownDirectories = new HashSet<>();
 
     /**
-     * @param root {@link #ROOT}, but in tests
-     * @param node the node's name, by which it knows its own files
+     * Creates the manager for one node.
+     *
+     * @param root {@link #ROOT}, except in tests
+     * @param node the node's name, which marks the files as its own
      */
     public NamespaceResolvConf(Path root, String node) {
         this(root, node, new WritingProcess(Path.of("/proc")), HOSTS_LOOKUP);
     }
 
-    /** @param hostsLookup the host's nsswitch.conf */
+    /**
+     * Creates a manager with explicit dependencies.
+     *
+     * @param hostsLookup the path of the host's nsswitch.conf
+     */
     NamespaceResolvConf(Path root, String node, WritingProcess process, Path hostsLookup) {
         checkName("node", node);
         this.root = root;
@@ -66,16 +76,16 @@ public final class NamespaceResolvConf {
     private static void checkName(String what, String name) {
         if (!LEGAL.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    what + " name \"" + name
-                            + "\": allowed are 1 to 255 letters, digits, dots, underscores and hyphens, a letter or digit first");
+                    "invalid " + what + " name \"" + name
+                            + "\": expected 1 to 255 letters, digits, dots, underscores or hyphens, starting with a letter or digit");
         }
     }
 
     /**
-     * Writes a namespace's file, unless there is one.
+     * Writes a namespace's resolv.conf, unless one exists.
      *
      * @param nameservers the gateway addresses of the endpoint's network
-     * @param search what short names are tried with behind them; mostly the host's, or nothing
+     * @param search the search domains, usually the host's; may be empty
      */
     public Outcome write(String namespace, List<IpAddress> nameservers, List<String> search) throws IOException {
         checkName("namespace", namespace);
@@ -100,7 +110,7 @@ public final class NamespaceResolvConf {
         try {
             ofHost = Files.readString(hostsLookup, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {
-            return; // as with musl; the GNU C library then asks the servers in resolv.conf
+            return; // Hosts with musl have no such file. Without it, glibc uses the servers in resolv.conf.
         }
         String changed = HostsLookup.withoutDaemons(ofHost);
         if (changed != null) {
@@ -109,17 +119,21 @@ public final class NamespaceResolvConf {
     }
 
     /**
-     * Has a file that was {@linkplain #write written} say something else. Programs that run see the change. A file that others changed stays as it is.
+     * Updates a file that was {@linkplain #write written} earlier. Running programs see the change. A file that someone
+     * else has modified is left untouched.
      *
-     * @param nameservers as of {@link #write}
-     * @param search as of {@link #write}
-     * @return whether it was changed
+     * @param nameservers the new name servers, as for {@link #write}
+     * @param search the new search domains, as for {@link #write}
+     * @return whether the file was updated
      */
     public boolean change(String namespace, List<IpAddress> nameservers, List<String> search) throws IOException {
         return servers.change(namespace, ownDirectories.contains(namespace), text(nameservers, search));
     }
 
-    /** Removes a namespace's file, if it is the one that was written. Harmless if none was. */
+    /**
+     * Removes the files that were written for a namespace, unless someone else has modified them. Does nothing if none
+     * were written.
+     */
     public void remove(String namespace) throws IOException {
         lookup.remove(namespace);
         servers.remove(namespace);
@@ -132,24 +146,25 @@ public final class NamespaceResolvConf {
         try {
             Files.delete(directory);
         } catch (NoSuchFileException | DirectoryNotEmptyException e) {
-            // others have removed it before, or put something beside it
+            // Someone else has already removed the directory, or has added a file to it.
         }
     }
 
     /**
-     * Removes the files that killed nodes left, whatever their names: they lead to gateways that nobody answers at.
+     * Removes the files left by killed nodes of any name, because they point to gateways that no longer respond.
      *
-     * @throws IOException if one could not be removed; the others are
+     * @throws IOException if a file cannot be removed; the other files are still removed
      */
     public void removeAbandoned() throws IOException {
         forEachAbandoned(Files::deleteIfExists);
     }
 
     /**
-     * Hides the files that killed nodes left from programs that start. Programs that run go on seeing them, and see what is {@linkplain #write written}
-     * next for their namespace. {@link #removeAbandoned} removes those for which nothing was.
+     * Hides the files left by killed nodes from new programs. Running programs still see them, and will see whatever is
+     * next {@linkplain #write written} for their namespace. {@link #removeAbandoned} removes the files that were not
+     * reused.
      *
-     * @throws IOException if one could not be hidden; the others are
+     * @throws IOException if a file cannot be hidden; the other files are still hidden
      */
     public void setAsideAbandoned() throws IOException {
         forEachAbandoned(file -> {
@@ -178,7 +193,7 @@ public final class NamespaceResolvConf {
                 }
             }
         } catch (NoSuchFileException e) {
-            return; // no namespace has files
+            return; // No namespace has any files.
         } catch (DirectoryIteratorException e) {
             failure = e.getCause();
         }
@@ -195,7 +210,10 @@ public final class NamespaceResolvConf {
         }
     }
 
-    /** Whether the file was abandoned, and its directory is to go with it. */
+    /**
+     * Applies the step to the file if it is abandoned. Returns whether it was, and its directory should be removed with
+     * it.
+     */
     private boolean takeIfAbandoned(Path file, Step step) throws IOException {
         if (!NamespaceFile.isAbandoned(file, process)) {
             return false;
@@ -204,7 +222,7 @@ public final class NamespaceResolvConf {
         try {
             step.take(file);
         } catch (NoSuchFileException e) {
-            // others have taken it before
+            // Another process has already moved or removed the file.
         }
         return isInOwnDirectory;
     }
@@ -216,6 +234,7 @@ public final class NamespaceResolvConf {
         if (!search.isEmpty()) {
             text.append("search ").append(String.join(" ", search)).append('\n');
         }
-        return text.append("options ndots:0\n").toString(); // a name without dots is whole: a service's
+        // Try a name without dots as it is first, because it may be a service.
+        return text.append("options ndots:0\n").toString();
     }
 }

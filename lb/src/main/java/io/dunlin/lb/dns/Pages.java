@@ -4,13 +4,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An array that is never changed once it is published. It lies in pages, and an {@link Edit} copies those that it writes to: one change among a
- * million elements costs 21 KB, most of them the list of pages, and a look at one a reference more than in a plain array.
+ * An immutable array that is stored in pages. An {@link Edit} copies only the pages that it writes. Changing one of a
+ * million elements allocates 21 KB, mostly for the page table, and a read costs one more indirection than in a plain
+ * array.
  */
 final class Pages<T> {
     private static final int PAGE_BITS = 8;
 
-    /** Elements of the smallest array; all have a power of two. */
+    /** The page size, which is also the minimum array size. All sizes are powers of two. */
     static final int LEAST = 1 << PAGE_BITS;
 
     private static final @Nullable Object[] BLANK = new Object[LEAST];
@@ -21,7 +22,7 @@ final class Pages<T> {
         this.pages = pages;
     }
 
-    /** Nothing but nulls. */
+    /** Returns an array of nulls. */
     static <T> Pages<T> blank(int size) {
         return new Pages<>(blankPages(size));
     }
@@ -36,7 +37,7 @@ final class Pages<T> {
         return pages.length << PAGE_BITS;
     }
 
-    @SuppressWarnings("unchecked") // only put() writes to a page
+    @SuppressWarnings("unchecked") // Only put() writes to a page.
     @Nullable
     T get(int index) {
         return (T) pages[index >>> PAGE_BITS][index & LEAST - 1];
@@ -46,7 +47,7 @@ final class Pages<T> {
         return new Edit<>(pages.clone());
     }
 
-    /** Changes that become a new array. Belongs to one thread; of no use after {@link #commit}. */
+    /** A set of changes that produces a new array. Not thread-safe, and invalid after {@link #commit}. */
     static final class Edit<T> {
         private @Nullable Object[][] pages;
         private final boolean[] isOwn;
@@ -56,7 +57,7 @@ final class Pages<T> {
             this.isOwn = new boolean[pages.length];
         }
 
-        /** Of a new array. */
+        /** Starts an edit of a new array of nulls. */
         static <T> Edit<T> blank(int size) {
             return new Edit<>(blankPages(size));
         }
@@ -65,7 +66,7 @@ final class Pages<T> {
             return pages.length << PAGE_BITS;
         }
 
-        @SuppressWarnings("unchecked") // as above
+        @SuppressWarnings("unchecked") // Only put() writes to a page.
         @Nullable
         T get(int index) {
             return (T) pages[index >>> PAGE_BITS][index & LEAST - 1];
@@ -80,7 +81,7 @@ final class Pages<T> {
             pages[page][index & LEAST - 1] = element;
         }
 
-        /** Ends the edit: from here on the pages belong to the array, and nobody can write to them. */
+        /** Finishes the edit and transfers its pages to the returned array, after which they are never written. */
         Pages<T> commit() {
             var array = new Pages<T>(pages);
             pages = new Object[0][];

@@ -2,13 +2,16 @@ package io.dunlin.lb.dns;
 
 import io.dunlin.vxlan.wire.Memory;
 
-/** What a query and its answer have in common: the id, and the question. For messages as others wrote them. */
+/**
+ * Operations on the ID and the question, which a query and its response share. The messages may come from untrusted
+ * sources.
+ */
 public final class Question {
     private static final int TYPE_AND_CLASS = 4;
 
     private Question() {}
 
-    /** Whether a message answers a query: it is a response with the query's id and question, but for the case of letters. */
+    /** Returns whether a message is a response with the query's ID and question, ignoring case. */
     public static boolean isAnswered(byte[] query, byte[] received) {
         Memory sent = Memory.of(query);
         Memory answer = Memory.of(received);
@@ -32,7 +35,10 @@ public final class Question {
                 && asked.isEqual(answered);
     }
 
-    /** Gives an answer the query's id, and its question in the case it was asked in, which some servers lose. */
+    /**
+     * Copies the query's ID and question name into a response. This restores the letter case, which some servers do not
+     * preserve.
+     */
     public static void restore(byte[] query, byte[] answer) {
         Memory memory = Memory.of(answer);
         DnsHeader.setId(memory, 0, DnsHeader.id(Memory.of(query), 0));
@@ -41,11 +47,11 @@ public final class Question {
     }
 
     /**
-     * Makes an answer fit: without its records, if it is too long, and with the word that there is more. It keeps its EDNS no more than its
-     * other records, as a server may do that has nothing to say (RFC 6891 section 7).
+     * Truncates a response that is longer than {@code most} bytes by removing all its records and setting the TC flag.
+     * The OPT record is removed too (see RFC 6891 section 7).
      *
-     * @param at where a message with a question begins
-     * @return the bytes it has now
+     * @param at the offset of a message that has a question
+     * @return the new length, in bytes
      */
     public static int truncate(Memory memory, int at, int length, int most) {
         if (length <= most) {

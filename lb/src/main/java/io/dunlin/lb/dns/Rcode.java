@@ -1,19 +1,19 @@
 package io.dunlin.lb.dns;
 
-/** How a query went: response codes (IANA, "DNS RCODEs"), as far as they are used. Those above 15 need EDNS. */
+/** The DNS response codes in use (IANA, "DNS RCODEs"). Codes above 15 require EDNS. */
 public final class Rcode {
     public static final int NOERROR = 0;
-    /** The query is no right message. */
+    /** The query is malformed. */
     public static final int FORMERR = 1;
-    /** No server that was asked had an answer. */
+    /** Server failure: no upstream server provided an answer. */
     public static final int SERVFAIL = 2;
-    /** There is no such name. */
+    /** The name does not exist. */
     public static final int NXDOMAIN = 3;
-    /** No such kind of query. */
+    /** The opcode is not implemented. */
     public static final int NOTIMP = 4;
 
     public static final int REFUSED = 5;
-    /** No such version of EDNS (RFC 6891 section 9). */
+    /** The EDNS version is not supported (RFC 6891 section 9). */
     public static final int BADVERS = 16;
 
     private Rcode() {}

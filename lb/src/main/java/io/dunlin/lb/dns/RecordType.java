@@ -1,14 +1,14 @@
 package io.dunlin.lb.dns;
 
-/** Types and classes of resource records (IANA, "DNS Resource Record (RR) TYPEs"), as far as they are looked at. */
+/** The resource record types and classes in use (IANA, "DNS Resource Record (RR) TYPEs"). */
 public final class RecordType {
     public static final int A = 1;
     public static final int SOA = 6;
     public static final int PTR = 12;
     public static final int AAAA = 28;
-    /** EDNS (RFC 6891); in no question. */
+    /** The EDNS pseudo-record (RFC 6891), which is not valid in a question. */
     public static final int OPT = 41;
-    /** All there is, which is asked for to do harm more often than not (RFC 8482). */
+    /** A query for all records of a name, which is often abused for amplification attacks (RFC 8482). */
     public static final int ANY = 255;
 
     /** The class "Internet". */
@@ -19,7 +19,10 @@ public final class RecordType {
 
     private RecordType() {}
 
-    /** Whether no record has that type, which asks for something else: a transfer of a zone, say (RFC 6895 section 3.1). */
+    /**
+     * Returns whether the type is a query type or meta-type, such as a zone transfer, and not a data type (RFC 6895
+     * section 3.1).
+     */
     public static boolean isMeta(int type) {
         return type == OPT || type >= FIRST_META && type <= LAST_META;
     }

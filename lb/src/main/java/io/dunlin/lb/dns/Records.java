@@ -4,22 +4,22 @@ import io.dunlin.vxlan.wire.Memory;
 import java.io.ByteArrayOutputStream;
 
 /**
- * Walks the resource records of a message with one question, as others wrote it (RFC 1035 section 4.1.3). It belongs to one thread.
- *
+ * A cursor over the resource records of an untrusted message with one question (RFC 1035 section 4.1.3). Not
+ * thread-safe.
  * <pre>{@code
  * for (var records = new Records(message); records.next(); ) …
  * }</pre>
  */
 public final class Records {
-    /** A record's section: what was asked for. */
+    /** The answer section. */
     public static final int ANSWER = 1;
-    /** A record's section: who knows more, or that there is nothing (RFC 2308). */
+    /** The authority section, which holds referrals and the SOA record of a negative answer (RFC 2308). */
     public static final int AUTHORITY = 2;
-    /** A record's section: what is useful beside, and EDNS. */
+    /** The additional section, which holds related records and the EDNS record. */
     public static final int ADDITIONAL = 3;
 
     private static final int TYPE_AND_CLASS = 4;
-    /** Bytes of a record behind its name: type, class, time to live, and the length of what follows. */
+    /** The length of the fixed fields after a record's name: type, class, TTL and data length. */
     private static final int FIELDS = 10;
 
     private static final int POINTER = 0xc0;
@@ -34,7 +34,7 @@ public final class Records {
     private int end;
     private boolean isBroken;
 
-    /** Begins before the first record. */
+    /** Creates a cursor that is positioned before the first record. */
     public Records(byte[] message) {
         this.message = message;
         this.memory = Memory.of(message);
@@ -50,7 +50,7 @@ public final class Records {
         isBroken = question < 0 || end > message.length;
     }
 
-    /** Goes on to the next record. False: there is none, or none that can be read. */
+    /** Advances to the next record. Returns false if there is none or it is malformed. */
     public boolean next() {
         while (section <= ADDITIONAL && left[section] == 0) {
             section++;
@@ -69,52 +69,52 @@ public final class Records {
         return !isBroken;
     }
 
-    /** Whether all records were read, and nothing is behind them. */
+    /** Returns whether all records have been read and no trailing bytes remain. */
     public boolean isComplete() {
         return !isBroken && section > ADDITIONAL && end == message.length;
     }
 
-    /** {@link #ANSWER}, {@link #AUTHORITY} or {@link #ADDITIONAL}. */
+    /** Returns the current record's section: {@link #ANSWER}, {@link #AUTHORITY} or {@link #ADDITIONAL}. */
     public int section() {
         return section;
     }
 
-    /** Where the record begins, which is with its name. */
+    /** Returns the offset of the current record, which starts with its name. */
     public int start() {
         return start;
     }
 
-    /** Where it ends. Before the first record: where the question ends. */
+    /** Returns the end offset of the current record, or of the question before the first call of {@link #next}. */
     public int end() {
         return end;
     }
 
-    /** One of {@link RecordType}, or any other. */
+    /** Returns the current record's type, which need not be one of those in {@link RecordType}. */
     public int type() {
         return memory.u16(fields);
     }
 
-    /** The class; in an OPT record the bytes that a message may have over UDP. */
+    /** Returns the current record's class, or the UDP payload size for an OPT record. */
     public int recordClass() {
         return memory.u16(fields + 2);
     }
 
-    /** Where its class is. */
+    /** Returns the offset of the class field. */
     public int classAt() {
         return fields + 2;
     }
 
-    /** Where its time to live is: four bytes. */
+    /** Returns the offset of the four-byte TTL field. */
     public int ttlAt() {
         return fields + 4;
     }
 
-    /** Where its data is, which goes to its {@link #end}. */
+    /** Returns the offset of the record's data, which extends to {@link #end}. */
     public int dataAt() {
         return fields + FIELDS;
     }
 
-    /** A name in the message in full, without pointers; empty if there is none at {@code at}. */
+    /** Returns the decompressed name at offset {@code at}, or an empty array if it is malformed. */
     public byte[] nameAt(int at) {
         var name = new ByteArrayOutputStream();
         int from = at;

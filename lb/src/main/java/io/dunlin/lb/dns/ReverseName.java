@@ -4,13 +4,13 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Arrays;
 
 /**
- * The address that a name under in-addr.arpa (RFC 1035 section 3.5) or ip6.arpa (RFC 3596 section 2.5) stands for. It belongs to one
- * thread, is read into over and over, and allocates nothing.
+ * Parses the address in a reverse lookup name under in-addr.arpa (RFC 1035 section 3.5) or ip6.arpa (RFC 3596 section
+ * 2.5). Reusable, allocation-free and not thread-safe.
  */
 final class ReverseName {
     private static final byte[] IPV4_SUFFIX = DnsName.encode("in-addr.arpa");
     private static final byte[] IPV6_SUFFIX = DnsName.encode("ip6.arpa");
-    /** Each of 32 digits with its length. */
+    /** The length in bytes of 32 hex digits, each with its length byte. */
     private static final int IPV6_DIGITS = 64;
 
     private static final int NO_NUMBER = -1;
@@ -19,9 +19,9 @@ final class ReverseName {
     private long low;
 
     /**
-     * Reads a name in lower case.
+     * Parses a lower-case name in wire format.
      *
-     * @return whether it stands for a whole address
+     * @return whether the name denotes a complete address
      */
     boolean read(byte[] name, int length) {
         return readIpv6(name, length) || readIpv4(name, length);
@@ -33,7 +33,7 @@ final class ReverseName {
         }
         long upper = 0;
         long lower = 0;
-        for (int i = IPV6_DIGITS - 2; i >= 0; i -= 2) { // the last digit comes first
+        for (int i = IPV6_DIGITS - 2; i >= 0; i -= 2) { // The digits are in reverse order.
             int digit = name[i] == 1 ? Character.digit(name[i + 1], 16) : NO_NUMBER;
             if (digit < 0) {
                 return false;
@@ -43,7 +43,7 @@ final class ReverseName {
         }
         high = upper;
         low = lower;
-        return !IpAddress.isIpv4(upper, lower); // which is no address of its own here
+        return !IpAddress.isIpv4(upper, lower); // An IPv4-mapped address does not count as an IPv6 address.
     }
 
     private boolean readIpv4(byte[] name, int length) {
@@ -55,7 +55,7 @@ final class ReverseName {
             if (number < 0) {
                 return false;
             }
-            address |= number << 8 * i; // the last number comes first
+            address |= number << 8 * i; // The octets are in reverse order.
             at += 1 + digits;
         }
         high = 0;
@@ -63,7 +63,7 @@ final class ReverseName {
         return endsWith(name, at, length, IPV4_SUFFIX);
     }
 
-    /** 0 to 255 without leading zeros. */
+    /** Parses a decimal octet from 0 to 255 without leading zeros, or returns {@link #NO_NUMBER}. */
     private static int number(byte[] name, int at, int digits) {
         if (digits == 0 || digits > 1 && name[at] == '0') {
             return NO_NUMBER;
@@ -82,12 +82,12 @@ final class ReverseName {
         return Arrays.equals(name, from, length, suffix, 0, suffix.length);
     }
 
-    /** As {@link IpAddress#high}. */
+    /** Returns the upper 64 bits of the address, like {@link IpAddress#high}. */
     long high() {
         return high;
     }
 
-    /** As {@link IpAddress#low}. */
+    /** Returns the lower 64 bits of the address, like {@link IpAddress#low}. */
     long low() {
         return low;
     }

@@ -4,8 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * Whose turn it is to be named first. It outlives the snapshots it is part of. Workers share it without waiting for each other: where two
- * count at once, one count is lost, which nobody notices.
+ * The round-robin counter that selects the first address of a DNS answer. It outlives the snapshots that contain it.
+ * Workers share it without synchronization: a concurrent increment may be lost, which is harmless.
  */
 final class Rotation {
     private static final VarHandle TURN;
@@ -18,10 +18,10 @@ final class Rotation {
         }
     }
 
-    @SuppressWarnings("UnusedVariable") // through TURN
+    @SuppressWarnings("UnusedVariable") // Accessed through TURN.
     private int turn;
 
-    /** The next one of {@code count}, 0 at first. */
+    /** Returns the next index below {@code count}, starting at 0. */
     int next(int count) {
         int now = (int) TURN.getOpaque(this);
         TURN.setOpaque(this, now + 1);

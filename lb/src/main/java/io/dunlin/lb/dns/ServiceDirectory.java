@@ -12,13 +12,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's services with the names that lead to them: an immutable snapshot of both, so that what is balanced and what is answered never
- * disagree. A change makes a new one, by one thread at a time. Workers read one for as long as a batch takes.
+ * An immutable snapshot of a node's services together with their DNS zones, so that load balancing and DNS always
+ * agree. Changes create a new snapshot, and must be made by one thread at a time. Workers use one snapshot per batch.
  */
 public final class ServiceDirectory {
     private final ServiceTable table;
     private final Map<Integer, Zone> zones;
-    /** The same to look up without an object for the key: sorted, with the zone at the same place. */
+    /** The sorted VNIs, parallel to {@code zoneAt}, for lookups that do not box the key. */
     private final int[] vnis;
 
     private final Zone[] zoneAt;
@@ -30,7 +30,7 @@ public final class ServiceDirectory {
         this.zoneAt = IntStream.of(vnis).mapToObj(zones::get).toArray(Zone[]::new);
     }
 
-    /** One that has this table's services, and answers for no network yet. */
+    /** Returns a directory with the table's services and no zones. */
     public static ServiceDirectory of(ServiceTable table) {
         return new ServiceDirectory(table, Map.of());
     }
@@ -39,16 +39,16 @@ public final class ServiceDirectory {
         return table;
     }
 
-    /** The names of a network; null if nobody said that they are to be answered. Allocates nothing. */
+    /** Returns the zone of a network, or null if DNS is not enabled for it. Allocation-free. */
     public @Nullable Zone zone(int vni) {
         int place = Arrays.binarySearch(vnis, vni);
         return place < 0 ? null : zoneAt[place];
     }
 
     /**
-     * A directory with changes applied to this one, as one step.
+     * Returns a new directory with all the given changes applied atomically.
      *
-     * @throws IllegalArgumentException as {@link ServiceTable.Edit#putService}
+     * @throws IllegalArgumentException under the same conditions as {@link ServiceTable.Edit#putService}
      */
     public ServiceDirectory with(Consumer<Edit> changes) {
         var edits = new HashMap<Integer, Zone.Edit>();
@@ -75,7 +75,10 @@ public final class ServiceDirectory {
         });
     }
 
-    /** Changes to a directory, each to the table and the names at once. Of use only inside {@link #with}. */
+    /**
+     * A set of changes to a directory, each of which applies to both the table and the zones. Valid only inside
+     * {@link #with}.
+     */
     public static final class Edit {
         private final ServiceTable.Edit services;
         private final Map<Integer, Zone> zones;
@@ -93,41 +96,44 @@ public final class ServiceDirectory {
             this.specs = specs;
         }
 
-        /** Answers for a network from now on, like this: also for what was put into it before. */
+        /**
+         * Enables DNS for a network, or changes its settings. The zone includes the services and endpoints that were
+         * added earlier.
+         */
         public void putZone(Vni network, ZoneSpec spec) {
             specs.put(network.value(), spec);
         }
 
-        /** Answers for a network no more. Harmless if it did not. */
+        /** Disables DNS for a network. Does nothing if it is not enabled. */
         public void removeZone(Vni network) {
             specs.remove(network.value());
             zones.remove(network.value());
         }
 
-        /** As {@link ServiceTable.Edit#service}. */
+        /** Returns a service by name; see {@link ServiceTable.Edit#service}. */
         public @Nullable Service service(Vni network, String name) {
             return services.service(network, name);
         }
 
-        /** As {@link ServiceTable.Edit#putService}. */
+        /** Adds or replaces a service and its DNS names; see {@link ServiceTable.Edit#putService}. */
         public void putService(Service service) {
             services.putService(service);
             ifAnswered(service.network(), zone -> zone.putService(service));
         }
 
-        /** As {@link ServiceTable.Edit#removeService}. */
+        /** Removes a service and its DNS names; see {@link ServiceTable.Edit#removeService}. */
         public void removeService(Vni network, String service) {
             services.removeService(network, service);
             ifAnswered(network, zone -> zone.removeService(service));
         }
 
-        /** As {@link ServiceTable.Edit#putEndpoint}. */
+        /** Adds or replaces an endpoint and its DNS names; see {@link ServiceTable.Edit#putEndpoint}. */
         public void putEndpoint(NamedEndpoint endpoint) {
             services.putEndpoint(endpoint);
             ifAnswered(endpoint.network(), zone -> zone.putEndpoint(endpoint.name(), endpoint.addresses()));
         }
 
-        /** As {@link ServiceTable.Edit#removeEndpoint}. */
+        /** Removes an endpoint and its DNS names; see {@link ServiceTable.Edit#removeEndpoint}. */
         public void removeEndpoint(Vni network, String endpoint) {
             services.removeEndpoint(network, endpoint);
             ifAnswered(network, zone -> zone.removeEndpoint(endpoint));

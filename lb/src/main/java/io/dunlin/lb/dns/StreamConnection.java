@@ -5,19 +5,19 @@ import io.dunlin.vxlan.wire.Memory;
 import java.util.Arrays;
 
 /**
- * One connection of {@link NameStreams}: what the peer has sent and we have yet to read, and what we answered and the peer has yet to
- * acknowledge. Sequence numbers are compared modulo 2^32 (RFC 9293 section 3.4).
+ * The state of one TCP connection of {@link NameStreams}: the received bytes that have not been processed, and the
+ * response bytes that have not been acknowledged. Sequence numbers are compared modulo 2^32 (RFC 9293 section 3.4).
  */
 final class StreamConnection {
-    /** Bytes of the longest query, with its length. */
+    /** The maximum length of a query in bytes, including its length prefix. */
     static final int MAX_QUERY = 4096;
 
-    /** Bytes before each message (RFC 1035 section 4.2.2). */
+    /** The size of the length prefix of each message, in bytes (RFC 1035 section 4.2.2). */
     private static final int PREFIX = 2;
 
     private static final byte[] NOTHING = new byte[0];
 
-    /** Whose share of the connections it counts to. */
+    /** The workload whose connection limit this connection counts against. */
     final Object owner;
 
     final IpAddress peer;
@@ -37,22 +37,22 @@ final class StreamConnection {
     private int nextSent;
     private int answerEnd;
 
-    /** Bytes that the peer has room for, from what it has acknowledged on. */
+    /** The peer's receive window, in bytes from the last acknowledged byte. */
     int window;
-    /** When it was last heard of. */
+    /** The time at which the last packet was received. */
     long lastNanos;
-    /** Whether others have been asked, and have yet to answer. */
+    /** Whether a query is waiting for an upstream response. */
     boolean isAsking;
     /** Whether the peer has acknowledged our SYN. */
     private boolean isEstablished;
 
     /**
-     * Begins where the peer's SYN says, before ours is acknowledged.
+     * Creates a connection in response to the peer's SYN. The handshake is not yet complete.
      *
-     * @param owner whose share of the connections it counts to
-     * @param firstReceived the SYN's sequence number
-     * @param firstSent our own, which nobody can guess
-     * @param maxSegment bytes of payload in a segment to the peer
+     * @param owner the workload whose connection limit the connection counts against
+     * @param firstReceived the peer's initial sequence number
+     * @param firstSent the local initial sequence number, which must be unpredictable
+     * @param maxSegment the maximum payload of a segment to the peer, in bytes
      */
     StreamConnection(
             Object owner,
@@ -92,7 +92,7 @@ final class StreamConnection {
         return nextSent;
     }
 
-    /** What we could still take. */
+    /** Returns the free space in the receive buffer, in bytes. */
     int room() {
         return MAX_QUERY - receivedBytes;
     }
@@ -101,23 +101,26 @@ final class StreamConnection {
         return hasPeerEnded;
     }
 
-    /** Takes the peer's word for what it has got. False: it has got what we never sent. */
+    /** Processes an acknowledgment number. Returns false if it acknowledges data that was never sent. */
     boolean acknowledge(int number) {
         if (number - acknowledged < 0) {
-            return true; // an old one
+            return true; // Ignore an old acknowledgment.
         }
         if (number - nextSent > 0) {
             return false;
         }
         acknowledged = number;
-        if (isIdle()) { // which our SYN's acknowledgment makes it first
+        if (isIdle()) { // This is first true when the SYN is acknowledged.
             isEstablished = true;
             answer = NOTHING;
         }
         return true;
     }
 
-    /** What was sent and not acknowledged is to be sent again: the peer asks again, so it has not got it. */
+    /**
+     * Schedules all unacknowledged data for retransmission. A peer that retransmits its query has not received the
+     * response.
+     */
     void sendAgain() {
         if (answer.length > 0) {
             nextSent = acknowledged;
@@ -136,12 +139,12 @@ final class StreamConnection {
         nextReceived++;
     }
 
-    /** Whether all we said has arrived. */
+    /** Returns whether the peer has acknowledged all response data. */
     boolean isIdle() {
         return acknowledged == answerEnd;
     }
 
-    /** Bytes of the next query if it is there whole; 0 if not, negative if it is longer than any. */
+    /** Returns the length of the next query, 0 if it is incomplete, or a negative value if its length is invalid. */
     int queryLength() {
         if (receivedBytes < PREFIX) {
             return 0;
@@ -153,7 +156,7 @@ final class StreamConnection {
         return receivedBytes >= PREFIX + length ? length : 0;
     }
 
-    /** The query, which is not waited for any more. */
+    /** Removes the next query from the receive buffer and returns it. */
     byte[] takeQuery() {
         int end = PREFIX + queryLength();
         byte[] query = Arrays.copyOfRange(received, PREFIX, end);
@@ -162,7 +165,7 @@ final class StreamConnection {
         return query;
     }
 
-    /** Has a message sent. All before must have arrived. */
+    /** Queues a response for sending. All earlier responses must have been acknowledged. */
     void answer(Memory message, int length) {
         answer = new byte[PREFIX + length];
         answer[0] = (byte) (length >>> 8);
@@ -171,13 +174,13 @@ final class StreamConnection {
         answerEnd = nextSent + answer.length;
     }
 
-    /** Bytes that can be sent now, of which the peer has room for all. */
+    /** Returns the number of queued bytes that fit the peer's window, up to the given limit. */
     int sendable(int most) {
         int open = acknowledged + window - nextSent;
         return Math.max(0, Math.min(Math.min(answerEnd - nextSent, open), most));
     }
 
-    /** Copies what is to be sent next. */
+    /** Copies the next queued bytes into a packet and marks them as sent. */
     void send(Memory memory, int at, int bytes) {
         memory.put(at, answer, answer.length - (answerEnd - nextSent), bytes);
         nextSent += bytes;

@@ -10,29 +10,29 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
 /**
- * What {@link NameStreams} says: segments of a connection, in the place of the packet that they reply to. A long one is a super-packet, which the
- * device takes whole or is given cut.
+ * Builds the TCP segments of {@link NameStreams}, in place of the packets that they reply to. A long reply is a GSO
+ * packet, which is segmented if the device does not support offloading.
  */
 final class StreamReply {
     private static final int RST = 0x04;
     private static final int MSS_OPTION_LENGTH = 4;
-    /** Segments in a reply: a batch has room for so many of each of its packets. */
+    /** The maximum number of segments in a reply. A batch has capacity for this many segments per packet. */
     private static final int MAX_SEGMENTS = 16;
 
     private static final int MAX_PACKET = 65_535;
-    /** Bytes before the payload, of a segment that carries some. */
+    /** The maximum length of the IP and TCP headers of a data segment, in bytes. */
     static final int MAX_HEADERS = Ipv6Header.LENGTH + TcpHeader.LENGTH;
 
     private static final int TTL = 64;
 
     private StreamReply() {}
 
-    /** Bytes of the longest reply on a network. */
+    /** Returns the maximum length of a reply packet for the given MTU, in bytes. */
     static int mostPacket(int mtu) {
         return Math.min(MAX_SEGMENTS * mtu, MAX_PACKET);
     }
 
-    /** Bytes of the answer that one reply can carry. */
+    /** Returns the maximum payload of one reply, in bytes. */
     static int mostBytes(StreamConnection connection) {
         return Math.min(MAX_SEGMENTS * connection.maxSegment, MAX_PACKET - MAX_HEADERS);
     }
@@ -42,7 +42,7 @@ final class StreamReply {
         reply(batch, index, connection, TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK, 0, segment);
     }
 
-    /** A segment with {@code bytes} of what is to be sent. */
+    /** Replaces the packet with a segment that carries the next {@code bytes} queued bytes. */
     static void reply(PacketBatch batch, int index, StreamConnection connection, int flags, int bytes) {
         reply(batch, index, connection, flags, bytes, 0);
     }
@@ -57,9 +57,9 @@ final class StreamReply {
     }
 
     /**
-     * Appends a segment to a batch that is not full.
+     * Appends a segment to a batch, which must not be full.
      *
-     * @return its index
+     * @return the index of the segment in the batch
      */
     static int append(PacketBatch batch, StreamConnection connection, int bytes) {
         int ip = batch.nextStart();
@@ -69,15 +69,15 @@ final class StreamReply {
     }
 
     /**
-     * Writes a whole packet but for its checksum.
+     * Writes a complete packet except for its TCP checksum.
      *
-     * @param segment the largest that we take, in a SYN; else 0
-     * @return its bytes
+     * @param segment the MSS to advertise in a SYN, otherwise 0
+     * @return the length of the packet, in bytes
      */
     private static int write(Memory memory, int ip, StreamConnection connection, int flags, int bytes, int segment) {
         int tcp = ip + IpHeader.length(connection.peer);
         int header = TcpHeader.LENGTH + (segment == 0 ? 0 : MSS_OPTION_LENGTH);
-        // the SYN has a number of its own, the one before what is sent next
+        // The SYN occupies the sequence number before the first data byte.
         int sequence = connection.nextSent() - ((flags & TcpHeader.FLAG_SYN) != 0 ? 1 : 0);
         connection.send(memory, tcp + header, bytes);
         writeTcp(
@@ -114,7 +114,10 @@ final class StreamReply {
         }
     }
 
-    /** A packet of no connection is answered with a reset, if it carries anything (RFC 9293 section 3.10.7.1): a bare acknowledgment may be the last. */
+    /**
+     * Replaces a segment that belongs to no connection with a RST, and returns whether it did (RFC 9293 section
+     * 3.10.7.1). A pure ACK gets no RST, because it may be the final ACK of a closed connection.
+     */
     static boolean reset(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);

@@ -9,19 +9,22 @@ import io.dunlin.vxlan.wire.UdpHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query that left the data path to be answered by others, with all that its answer needs to become a packet again.
+ * A query that has left the data path to be forwarded upstream, with everything needed to build the response packet.
  *
- * @param asker the workload's address
- * @param port the workload's port
- * @param gateway the address that it asked, and will be answered from
- * @param message the query
- * @param mtu bytes that the answer may have with its headers
+ * @param asker the address of the client workload
+ * @param port the port of the client workload
+ * @param gateway the address that the query was sent to, which is the source of the response
+ * @param message the DNS query
+ * @param mtu the maximum length of the response including its headers, in bytes
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 public record UpstreamQuery(IpAddress asker, int port, IpAddress gateway, byte[] message, int mtu) {
     private static final int TTL = 64;
 
-    /** A copy of the packet's query, for {@link NameAnswer.Outcome#ASK_UPSTREAM}: from here on, memory is allocated. */
+    /**
+     * Copies the query out of a packet whose outcome was {@link NameAnswer.Outcome#ASK_UPSTREAM}. Unlike the fast path,
+     * this allocates.
+     */
     public static UpstreamQuery of(PacketBatch batch, int index, int mtu) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
@@ -35,11 +38,12 @@ public record UpstreamQuery(IpAddress asker, int port, IpAddress gateway, byte[]
     }
 
     /**
-     * Appends the answer as a packet to the workload. An answer that does not fit the network is cut, and says so.
+     * Appends the response as a packet to the workload. A response that exceeds the MTU is truncated and gets the TC
+     * flag.
      *
-     * @param batch that is not full; its thread's
-     * @param answer null: there was none, and the workload is told that
-     * @return the packet's index
+     * @param batch a batch owned by the calling thread, which must not be full
+     * @param answer the upstream response, or null to respond with SERVFAIL
+     * @return the index of the packet in the batch
      */
     public int answer(PacketBatch batch, DnsResponder responder, byte @Nullable [] answer) {
         Memory memory = batch.memory();

@@ -7,21 +7,25 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process that wrote a file, as a line of that file: so others can tell whether it was killed, and the file is nobody's. A number alone is not enough: it
- * means another process after a reboot, and in another PID namespace (pid_namespaces(7)). Who cannot tell says that it runs.
+ * Identifies the process that wrote a file in a marker line, so that other processes can detect that it has died and
+ * the file is abandoned. A PID alone is not enough, because it denotes a different process after a reboot or in another
+ * PID namespace (pid_namespaces(7)). In case of doubt, the process is assumed to be running.
  *
- * @param proc {@code /proc}, but in tests
+ * @param proc {@code /proc}, except in tests
  */
 record WritingProcess(Path proc) {
     private static final String BEGIN = "# written by process ";
 
-    /** Of this process; empty where the system does not say what is needed. */
+    /**
+     * Returns the marker line for the current process, or an empty string if the system does not provide the necessary
+     * information.
+     */
     String line() {
         String place = place();
         return place == null ? "" : BEGIN + ProcessHandle.current().pid() + place + "\n";
     }
 
-    /** Whether the process that wrote this line has ended. */
+    /** Returns whether the process that wrote the marker line has exited. */
     boolean isGone(String line) {
         String place = place();
         if (place == null || !line.startsWith(BEGIN)) {
@@ -39,7 +43,7 @@ record WritingProcess(Path proc) {
         return !isOfThisBoot || isOfThisPlace && Files.notExists(proc.resolve(pid));
     }
 
-    /** The PID namespace and the boot. Null if they are not known. */
+    /** Returns a description of the PID namespace and the boot ID, or null if they are unavailable. */
     private @Nullable String place() {
         try {
             Path namespace = Files.readSymbolicLink(proc.resolve("self/ns/pid"));

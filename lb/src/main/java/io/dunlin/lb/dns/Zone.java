@@ -12,26 +12,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of one network: its services, their backends ({@code tasks.SERVICE}) and its endpoints, each also with the network's name behind
- * it, and the names of their addresses. An immutable snapshot, which whoever answers takes as an argument: workers read the same as long
- * as they like, while a changed one takes its place.
+ * The DNS names of one network: its services, their backends ({@code tasks.SERVICE}) and its endpoints, each with and
+ * without the network's name as a suffix, and the reverse names of their addresses. A zone is an immutable snapshot
+ * that is passed to the responder, so workers can keep reading it while it is being replaced.
  *
- * <p>Where a service and an endpoint have one name, it is the service's. A name that cannot be one of DNS (two dots in a row) is not
- * answered to.
+ * <p>If a service and an endpoint have the same name, the service takes precedence. Names that are invalid in DNS, for
+ * example because of consecutive dots, are not served.
  */
 public final class Zone {
     private static final String TASKS = "tasks.";
-    /** A zone is of one network. */
+    /** The constant scope of the address map. A zone covers only one network, so it needs no VNI. */
     private static final int ANY_SCOPE = 0;
 
     private final ZoneSpec spec;
     private final NameIndex names;
-    /** The name of each address, as a message has it. */
+    /** Maps each address to its name in wire format, for reverse lookups. */
     private final AddressMap<byte[]> owners;
 
     private final List<Mask> subnets;
 
-    /** Of further networks that the asker is in; none of these has others. */
+    /** The zones of the client's other networks. Their own {@code others} lists are not searched for names. */
     private final List<Zone> others;
 
     private Zone(ZoneSpec spec, NameIndex names, AddressMap<byte[]> owners) {
@@ -46,7 +46,7 @@ public final class Zone {
         this.others = others;
     }
 
-    /** A network without services and endpoints. */
+    /** Returns a zone without services or endpoints. */
     public static Zone of(ZoneSpec spec) {
         return new Zone(spec, NameIndex.EMPTY, AddressMap.empty());
     }
@@ -56,19 +56,20 @@ public final class Zone {
     }
 
     /**
-     * The names that a workload in several networks can ask for: these first, then those of the others in their order. Resolvers ask one server and take its
-     * "no such name" for an answer, so the one gateway that is asked has to know them all.
+     * Returns a view for a workload that is attached to several networks, which searches this zone first and then the
+     * given zones in order. Resolvers treat NXDOMAIN from one server as final, so the gateway that they query must know
+     * the names of all their networks.
      */
     public Zone beside(List<Zone> further) {
         return new Zone(spec, names, owners, subnets, List.copyOf(further));
     }
 
-    /** Whether nothing beyond the asker's networks is asked for what they do not know. */
+    /** Returns whether all the client's networks are internal, so that unknown names are not forwarded upstream. */
     boolean isInternal() {
         return spec.isInternal() && others.stream().allMatch(other -> other.spec.isInternal());
     }
 
-    /** The zone with some changes. */
+    /** Returns a new zone with the given changes applied. */
     public Zone with(Consumer<Edit> changes) {
         Edit edit = edit();
         changes.accept(edit);
@@ -89,7 +90,7 @@ public final class Zone {
         return found;
     }
 
-    /** The name of who has the address, as a message has it. */
+    /** Returns the name of an address in wire format, or null if it has none. */
     byte @Nullable [] ownerOf(long high, long low) {
         byte @Nullable [] owner = owners.get(ANY_SCOPE, high, low);
         for (int i = 0; i < others.size() && owner == null; i++) {
@@ -98,7 +99,10 @@ public final class Zone {
         return owner;
     }
 
-    /** Whether the address is one of the network's, so that nobody else could know its name. */
+    /**
+     * Returns whether the address is in a subnet of the client's networks, so that no upstream server can know its
+     * name.
+     */
     boolean hasAddress(long high, long low) {
         for (int i = 0; i < subnets.size(); i++) {
             if (subnets.get(i).hasAddress(high, low)) {
@@ -113,7 +117,7 @@ public final class Zone {
         return false;
     }
 
-    /** A subnet in the form that is compared with: {@link Cidr#contains} wants objects. */
+    /** A subnet as primitive values, because {@link Cidr#contains} requires an address object. */
     private record Mask(long high, long low, long maskHigh, long maskLow, boolean isIpv4) {
         static Mask of(Cidr subnet) {
             IpAddress base = subnet.base();
@@ -129,7 +133,7 @@ public final class Zone {
         }
     }
 
-    /** Changes to a zone. Belongs to one thread, until {@link Zone#with} returns. */
+    /** A set of changes to a zone. Not thread-safe, and valid only until {@link Zone#with} returns. */
     public static final class Edit {
         private final ZoneSpec spec;
         private final NameIndex.Edit names;
@@ -145,7 +149,7 @@ public final class Zone {
             return new Zone(spec, names.commit(), owners.commit());
         }
 
-        /** A service as the data path knows it: its healthy backends are its tasks. */
+        /** Adds or replaces a service. Its {@code tasks.} name resolves to its healthy backends. */
         public void putService(Service service) {
             List<IpAddress> backends = service.backends().stream()
                     .filter(backend -> backend.state() == Backend.State.HEALTHY)
@@ -158,10 +162,10 @@ public final class Zone {
         }
 
         /**
-         * A service that is reached by virtual IPs; in place of the one of this name, if there is one.
+         * Adds or replaces a service whose name resolves to virtual IPs.
          *
-         * @param vips at most one of each family
-         * @param backends the healthy ones' addresses
+         * @param vips the virtual IPs, at most one per IP version
+         * @param backends the addresses of the healthy backends
          */
         public void putService(String name, List<IpAddress> vips, List<IpAddress> backends) {
             disown(Kind.SERVICE, name);
@@ -171,9 +175,9 @@ public final class Zone {
         }
 
         /**
-         * A service that is reached by the addresses of its backends; in place of the one of this name, if there is one.
+         * Adds or replaces a service whose name resolves to the addresses of its backends.
          *
-         * @param backends the healthy ones' addresses
+         * @param backends the addresses of the healthy backends
          */
         public void putRoundRobin(String name, List<IpAddress> backends) {
             disown(Kind.SERVICE, name);
@@ -181,21 +185,21 @@ public final class Zone {
             put(Kind.TASKS, TASKS + name, backends);
         }
 
-        /** Harmless if there is none. */
+        /** Removes a service. Does nothing if there is no such service. */
         public void removeService(String name) {
             disown(Kind.SERVICE, name);
             put(Kind.SERVICE, name, null);
             put(Kind.TASKS, TASKS + name, null);
         }
 
-        /** An endpoint, with all addresses that endpoints of this name have; in place of what was said of the name before. */
+        /** Adds or replaces an endpoint name. The list must contain the addresses of all endpoints with that name. */
         public void putEndpoint(String name, List<IpAddress> addresses) {
             disown(Kind.ENDPOINT, name);
             put(Kind.ENDPOINT, name, addresses);
             own(name, addresses);
         }
 
-        /** Harmless if there is none. */
+        /** Removes an endpoint name. Does nothing if there is no such name. */
         public void removeEndpoint(String name) {
             disown(Kind.ENDPOINT, name);
             put(Kind.ENDPOINT, name, null);
@@ -229,7 +233,9 @@ public final class Zone {
             }
         }
 
-        /** What the name stood for is not its own any more, unless somebody else's by now. */
+        /**
+         * Removes the reverse entries of a name's addresses, except those that have been reassigned to another name.
+         */
         private void disown(Kind kind, String name) {
             Addresses before = names.get(DnsName.toLowerCase(DnsName.encode(name)), kind);
             if (before != null) {
@@ -245,7 +251,7 @@ public final class Zone {
             }
         }
 
-        /** Without regard to case. */
+        /** Returns whether two names are equal, ignoring case. */
         private static boolean isSame(byte[] one, byte[] other) {
             return Arrays.equals(DnsName.toLowerCase(one), DnsName.toLowerCase(other));
         }

@@ -4,29 +4,35 @@ import io.dunlin.vxlan.wire.Cidr;
 import java.util.List;
 
 /**
- * What names of a network are answered like. Immutable; each method returns a changed copy.
+ * The DNS settings of a network. Immutable; the modifier methods return a copy.
  *
- * @param network the network's name, which each name may end with
- * @param subnets its address ranges: what address has which name is for us to say, also that one has none
- * @param isInternal whether nothing beyond the network is asked for what it does not know
- * @param ttlSeconds how long an answer may be kept: 0 to 604,800, a week. Shorter: what is gone is sooner not asked for; longer: fewer questions
+ * @param network the network's name, which is an optional suffix of every name in the zone
+ * @param subnets the network's subnets. The zone is authoritative for reverse lookups in them, including those of
+ *     unassigned addresses
+ * @param isInternal whether unknown names get NXDOMAIN instead of being forwarded upstream
+ * @param ttlSeconds the TTL of answers, from 0 to 604,800 (one week). A shorter TTL propagates removals sooner, and a
+ *     longer one causes fewer queries
  */
 public record ZoneSpec(String network, List<Cidr> subnets, boolean isInternal, int ttlSeconds) {
-    /** Long enough that a client which asks for each connection asks once for many; shorter than anybody waits. */
+    /**
+     * The default TTL. It is long enough for a busy client to reuse an answer for many connections, and short enough
+     * for changes to appear promptly.
+     */
     public static final int DEFAULT_TTL_SECONDS = 5;
 
-    /** RFC 8767 section 4: no answer is worth keeping longer. */
+    /** The TTL cap recommended by RFC 8767 section 4. */
     private static final int MAX_TTL_SECONDS = 604_800;
 
     public ZoneSpec {
         subnets = List.copyOf(subnets);
         if (DnsName.encode(network).length == 0) {
-            throw new IllegalArgumentException("network name \"" + network
-                    + "\" is no DNS name: allowed are up to 253 ASCII characters, dots between labels of 1 to 63");
+            throw new IllegalArgumentException(
+                    "network name \"" + network
+                            + "\" is not a valid DNS name: expected up to 253 ASCII characters, in dot-separated labels of 1 to 63 characters");
         }
         if (ttlSeconds < 0 || ttlSeconds > MAX_TTL_SECONDS) {
             throw new IllegalArgumentException(
-                    "time to live of " + ttlSeconds + " s: allowed are 0 to " + MAX_TTL_SECONDS + " s");
+                    "invalid TTL " + ttlSeconds + " s: expected 0 to " + MAX_TTL_SECONDS + " s");
         }
     }
 
@@ -38,7 +44,7 @@ public record ZoneSpec(String network, List<Cidr> subnets, boolean isInternal, i
         return new ZoneSpec(network, subnets, isInternal, ttlSeconds);
     }
 
-    /** What the network does not know does not exist. */
+    /** Returns a copy for an internal network, in which unknown names get NXDOMAIN and are not forwarded. */
     public ZoneSpec internal() {
         return new ZoneSpec(network, subnets, true, ttlSeconds);
     }

@@ -262,7 +262,7 @@ class NamespaceResolvConfTest {
             assertThatThrownBy(() -> write(files, name))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("\"" + name + "\"")
-                    .hasMessageContaining("allowed are");
+                    .hasMessageContaining("expected 1 to 255 letters");
         }
         assertThat(root).doesNotExist();
     }

@@ -24,17 +24,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers for a network at an address of the host, over UDP and TCP. Datagrams are taken one by one by a platform thread; each connection
- * has a virtual thread, and its queries are answered in their order (RFC 7766).
+ * A DNS server for one network that listens on a host address, over UDP and TCP. One platform thread processes
+ * datagrams sequentially. Each TCP connection has a virtual thread, which answers its queries in order (RFC 7766).
  */
 public final class DnsServer implements AutoCloseable {
-    /** A port that is free for UDP is nearly always free for TCP too. */
+    /** The number of attempts to find a port that is free for both UDP and TCP. The first nearly always succeeds. */
     private static final int TRIES = 16;
 
-    /** Connections at once: further ones are closed. */
+    /** The maximum number of concurrent connections. Additional connections are closed. */
     static final int MAX_CONNECTIONS = 256;
 
-    /** How long a connection may be without a query (RFC 7766 section 6.2.3). */
+    /** The idle timeout of a connection (RFC 7766 section 6.2.3). */
     private static final long IDLE_NANOS = 10_000_000_000L;
 
     /** Accepting pauses for this long after it has failed, usually for lack of file descriptors. */
@@ -62,12 +62,12 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Answers from now on.
+     * Starts a server.
      *
-     * @param address where; with port 0 the kernel chooses one, the same for both protocols
-     * @param zone the network's names as they are when it is asked
-     * @param forwarder asked for what the network does not know; not closed with the server
-     * @param nanoClock monotonic
+     * @param address the address to bind; with port 0 the kernel chooses a port, the same for both protocols
+     * @param zone supplies the network's current zone for each query
+     * @param forwarder the forwarder for external names, which is not closed with the server
+     * @param nanoClock a monotonic clock, in nanoseconds
      */
     public static DnsServer start(
             InetSocketAddress address, Supplier<Zone> zone, Forwarder forwarder, LongSupplier nanoClock)
@@ -101,7 +101,7 @@ public final class DnsServer implements AutoCloseable {
         }
     }
 
-    /** Where it answers. */
+    /** Returns the address on which the server listens. */
     public InetSocketAddress address() {
         return (InetSocketAddress) listener.getLocalSocketAddress();
     }
@@ -116,7 +116,7 @@ public final class DnsServer implements AutoCloseable {
             } catch (AsynchronousCloseException e) {
                 return;
             } catch (IOException e) {
-                // of one datagram: it could not be sent to where it came from
+                // The failure affects only one datagram, whose response could not be sent.
             }
         }
     }
@@ -142,7 +142,7 @@ public final class DnsServer implements AutoCloseable {
         try {
             datagrams.send(ByteBuffer.wrap(answer), asker);
         } catch (IOException e) {
-            // the asker will ask again
+            // The client will retry.
         }
     }
 
@@ -163,7 +163,7 @@ public final class DnsServer implements AutoCloseable {
                 Thread.ofVirtual().name("dunlin-dns-connection").start(() -> serve(connection));
             } catch (IOException e) {
                 if (!isClosed) {
-                    LockSupport.parkNanos(ACCEPT_BACKOFF_NANOS); // queries over UDP are still answered
+                    LockSupport.parkNanos(ACCEPT_BACKOFF_NANOS); // UDP queries are still answered during the pause.
                 }
             }
         }
@@ -184,7 +184,7 @@ public final class DnsServer implements AutoCloseable {
                 query = StreamMessages.read(connection, IDLE_NANOS, nanoClock);
             }
         } catch (IOException e) {
-            // the peer has gone
+            // The peer has disconnected.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -192,7 +192,7 @@ public final class DnsServer implements AutoCloseable {
         }
     }
 
-    /** Empty: it was no query. */
+    /** Returns the response to a message, or an empty array if the message is not a query. */
     private byte[] answer(DnsResponder responder, Memory memory, byte[] query, Socket connection)
             throws InterruptedException {
         memory.put(0, query);
@@ -211,7 +211,7 @@ public final class DnsServer implements AutoCloseable {
         return answer > 0 ? memory.toArray(0, answer) : new byte[0];
     }
 
-    /** Ends all connections. Idempotent. */
+    /** Stops the server and closes all connections. Idempotent. */
     @Override
     public void close() throws IOException {
         isClosed = true;

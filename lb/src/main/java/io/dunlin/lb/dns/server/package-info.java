@@ -1,4 +1,7 @@
-/** Names of a network at an address of the host, over sockets: for who is not behind an endpoint, and for tests beside other programs. */
+/**
+ * A socket-based DNS server for a network's names, for clients that have no endpoint in the network and for tests with
+ * third-party programs.
+ */
 @NullMarked
 package io.dunlin.lb.dns.server;
 

@@ -8,17 +8,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers of servers by their questions. They are kept for a day longer than they may be used, for when no server answers (RFC 8767). Where there is no
- * room, what is seldom asked for goes, so that a flood of names does not drive out the others. Any thread; has none of its own.
+ * Caches upstream responses by question. Entries are retained for a day after they expire, to be served stale if no
+ * server responds (RFC 8767). When the cache is full, rarely used entries are evicted first, so a flood of unique names
+ * does not displace popular ones. Thread-safe, and starts no threads.
  */
 final class AnswerCache {
-    /** Bytes of all answers and questions: some ten thousand names. */
+    /** The maximum total size of the entries in bytes, which is enough for about ten thousand names. */
     static final int MAX_BYTES = 4 << 20;
 
-    /** RFC 8767 section 4 suggests one to three days. */
+    /** How long expired entries are retained. RFC 8767 section 4 suggests one to three days. */
     static final Duration STALE = Duration.ofDays(1);
 
-    /** Of an entry, beside its bytes: the objects that hold it. */
+    /** The estimated object overhead per entry, in bytes. */
     private static final int OVERHEAD = 256;
 
     private final Cache<CacheKey, CachedAnswer> answers;
@@ -50,7 +51,7 @@ final class AnswerCache {
         answers.invalidateAll();
     }
 
-    /** Answers that are kept, after all that is due has gone. */
+    /** Performs pending evictions and returns the number of entries. */
     long size() {
         answers.cleanUp();
         return answers.estimatedSize();

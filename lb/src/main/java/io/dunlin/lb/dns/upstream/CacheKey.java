@@ -8,13 +8,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All of a query that its answer depends on: the name without regard to case (RFC 4343), type, class, and the flags by which resolvers answer otherwise:
- * RD, AD (RFC 6840 section 5.7) and CD (RFC 4035) in the header, DO in EDNS (RFC 3225).
+ * The parts of a query that determine its response: the name ignoring case (RFC 4343), the type, the class, the header
+ * flags RD, AD (RFC 6840 section 5.7) and CD (RFC 4035), and the EDNS flag DO (RFC 3225).
  */
 final class CacheKey {
     private static final int AUTHENTIC_DATA = 0x0020;
     private static final int FLAGS = DnsHeader.RECURSION_DESIRED | AUTHENTIC_DATA | DnsHeader.CHECKING_DISABLED;
-    /** In place of a flag that queries do not have. */
+    /** The DO flag is stored in the position of the QR flag, which is never set in a query. */
     private static final int DNSSEC_OK = DnsHeader.RESPONSE;
 
     private final byte[] bytes;
@@ -25,7 +25,7 @@ final class CacheKey {
         this.hash = Arrays.hashCode(bytes);
     }
 
-    /** Null: the answer is for this asker alone, or is none that could be kept. */
+    /** Returns the key of a query, or null if its response is specific to the client or otherwise not cacheable. */
     static @Nullable CacheKey of(byte[] query) {
         int end = new Records(query).end();
         if (end <= DnsHeader.LENGTH || end > query.length) {
@@ -41,7 +41,7 @@ final class CacheKey {
         }
         byte[] bytes = Arrays.copyOfRange(query, DnsHeader.LENGTH, end + 2);
         int name = bytes.length - 6;
-        for (int i = 0; i < name; i++) { // lengths of labels are below all letters
+        for (int i = 0; i < name; i++) { // Length bytes are unaffected, because they are smaller than any letter.
             bytes[i] = bytes[i] >= 'A' && bytes[i] <= 'Z' ? (byte) (bytes[i] | 0x20) : bytes[i];
         }
         Memory.of(bytes).u16(bytes.length - 2, flags & FLAGS | (Edns.isDnssecOk(query) ? DNSSEC_OK : 0));

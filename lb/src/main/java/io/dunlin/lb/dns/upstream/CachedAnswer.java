@@ -12,22 +12,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server answered, for as long as the shortest of its records may be kept; that there is nothing, for as long as its SOA record says (RFC 2308
- * section 5). Any thread.
+ * A cached upstream response. It is fresh for the lowest TTL of its records, or for the time given by its SOA record if
+ * it is negative (RFC 2308 section 5). Thread-safe.
  */
 final class CachedAnswer {
     private static final int CNAME = 5;
     private static final int AUTHORITATIVE = DnsHeader.AUTHORITATIVE;
     private static final int DNSSEC_OK = 0x8000;
     private static final int OPT_LENGTH = 11;
-    /** Bytes of messages over UDP that we take ourselves (DNS flag day 2020). */
+    /** The UDP payload size advertised through EDNS, in bytes (DNS Flag Day 2020). */
     private static final int UDP_SIZE = 1232;
 
-    /** However long a record may be kept: a mistake upstream should not last (RFC 8767 section 4). */
+    /** The TTL cap, which limits how long an upstream mistake persists (RFC 8767 section 4). */
     private static final int MAX_SECONDS = 86_400;
-    /** The same for what is not there: RFC 2308 section 5 found one to three hours to work well. */
+    /** The TTL cap for negative responses. RFC 2308 section 5 reports that one to three hours work well. */
     private static final int MAX_NEGATIVE_SECONDS = 10_800;
-    /** Of records that are older than they may be (RFC 8767 section 4). */
+    /** The TTL of records that are served stale (RFC 8767 section 4). */
     private static final int STALE_SECONDS = 30;
 
     private static final long NANOS = 1_000_000_000L;
@@ -47,7 +47,7 @@ final class CachedAnswer {
         this.refreshDueNanos = new AtomicLong(sinceNanos);
     }
 
-    /** Null: the answer must not be kept, or cannot be read. */
+    /** Returns the cache entry for a response, or null if the response is malformed or not cacheable. */
     static @Nullable CachedAnswer of(byte[] answer, long nowNanos) {
         Memory header = Memory.of(answer);
         int rcode = DnsHeader.rcode(header, 0);
@@ -66,7 +66,7 @@ final class CachedAnswer {
         boolean isKnownForHowLong = false;
         while (records.next()) {
             if (records.type() == RecordType.OPT) {
-                return null; // others stand behind it
+                return null; // The OPT record could not be stripped, because other records follow it.
             }
             long ttl = memory.i32(records.ttlAt()) & 0xffff_ffffL;
             if (records.section() == Records.ANSWER) {
@@ -93,7 +93,7 @@ final class CachedAnswer {
         return seconds;
     }
 
-    /** Bytes that it takes. */
+    /** Returns the size of the entry's data, in bytes. */
     int weight() {
         return message.length + Integer.BYTES * ttls.length;
     }
@@ -102,21 +102,25 @@ final class CachedAnswer {
         return nowNanos - sinceNanos < seconds * NANOS;
     }
 
-    /** Counts one more asker. Whether it is time to ask again: it was asked for often, and has a tenth of its time left. */
+    /**
+     * Counts a cache hit, and returns whether the entry should be prefetched because it is popular and in the last
+     * tenth of its TTL.
+     */
     boolean isWorthRefreshing(int often, long nowNanos) {
         return uses.incrementAndGet() >= often && nowNanos - sinceNanos >= seconds * (NANOS - NANOS / 10);
     }
 
-    /** Whether to begin a refresh now. One at a time says yes. */
+    /** Returns whether the caller should start a refresh. Only one caller per retry interval receives true. */
     boolean beginRefresh(long againNanos, long nowNanos) {
         long due = refreshDueNanos.get();
         return nowNanos - due >= 0 && refreshDueNanos.compareAndSet(due, nowNanos + againNanos);
     }
 
     /**
-     * The answer to a query with the same question: with its id, its spelling of the name, EDNS if it has some, and what is left of each record's time.
+     * Builds the response to a query with the same question. It has the query's ID and letter case, an OPT record if
+     * the query has one, and the remaining TTL of each record.
      *
-     * @param isStream whether it may have any length
+     * @param isStream whether the query came over TCP, so that no UDP size limit applies
      */
     byte[] answer(byte[] query, boolean isStream, long nowNanos) {
         boolean hasEdns = Edns.isIn(query);

@@ -12,30 +12,36 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers queries by what servers said before, and asks them for the rest:
- *
+ * Resolves queries from the cache, and forwards cache misses to the upstream servers:
  * <ol>
- *   <li>an answer that may still be used is given at once; one that is asked for often is asked for again before it ends
- *   <li>of several that ask the same, one asks the servers, and the others wait for it
- *   <li>when no server answers, an answer that is too old is better than none (RFC 8767)
+ *   <li>A fresh response is returned immediately. Popular entries are refreshed before they expire.
+ *   <li>Concurrent identical queries are coalesced into one upstream query.
+ *   <li>If no server responds, an expired response is served stale (RFC 8767).
  * </ol>
  *
- * <p>All is forgotten when the host names other servers or search domains: it has moved to another network. Any thread.
+ * <p>The cache is cleared when the host's name servers or search domains change, which indicates that it has moved to
+ * another network. Thread-safe.
  */
 final class CachingResolver {
-    /** How long servers are waited for where there is an old answer: before most askers give up (RFC 8767 section 5). */
+    /**
+     * How long to wait for the servers before serving a stale response. This is shorter than the timeout of most
+     * clients (RFC 8767 section 5).
+     */
     static final long STALE_PATIENCE_NANOS = 1_800_000_000L;
 
-    /** How long old answers are given at once after no server answered, and how often one is asked for again (RFC 8767 section 5). */
+    /**
+     * How long stale responses are served immediately after all servers failed, and the minimum interval between
+     * refreshes of an entry (RFC 8767 section 5).
+     */
     static final long RECHECK_NANOS = 30_000_000_000L;
 
-    /** How long the host's servers are taken to be the same without a look. */
+    /** How long the host's resolver configuration is assumed to be unchanged after it was checked. */
     static final long UNCHANGED_NANOS = 1_000_000_000L;
 
-    /** Askers of an answer that make it worth to be asked for again before it ends. */
+    /** The number of hits from which an entry is refreshed before it expires. */
     static final int OFTEN = 3;
 
-    /** Takes what is to be done on a thread that may be blocked, if there is room for it. */
+    /** Runs a task on a thread that may block, or discards it if too many tasks are in flight. */
     interface Background {
         void run(Runnable task);
     }
@@ -49,7 +55,7 @@ final class CachingResolver {
     private final Background background;
     private final LongSupplier nanoClock;
     private final AnswerCache cache;
-    /** Completed with whether the servers answered. */
+    /** The upstream queries in flight. Each future completes with whether a server responded. */
     private final Map<Flight, CompletableFuture<Boolean>> underWay = new ConcurrentHashMap<>();
 
     private volatile Upstream last = new Upstream(List.of(), List.of());
@@ -66,7 +72,7 @@ final class CachingResolver {
         this.silentUntilNanos = nanoClock.getAsLong();
     }
 
-    /** The answer if it can be given without waiting for anything. Null: {@link #ask} has to be. */
+    /** Returns a cached response without blocking, or null if the caller must use {@link #ask}. */
     byte @Nullable [] known(byte[] query, boolean isStream) {
         long now = nanoClock.getAsLong();
         CacheKey question = now - checkedNanos < UNCHANGED_NANOS ? CacheKey.of(query) : null;
@@ -89,7 +95,7 @@ final class CachingResolver {
         return answer.answer(query, isStream, now);
     }
 
-    /** Answers a query, however long that takes. Null: no server had an answer. */
+    /** Resolves a query, blocking if necessary. Returns null if no server responded. */
     byte @Nullable [] ask(byte[] query, boolean isStream) {
         forgetIfMoved();
         CacheKey question = CacheKey.of(query);
@@ -109,7 +115,8 @@ final class CachingResolver {
             if (answer != null) {
                 return answer.answer(query, isStream, nanoClock.getAsLong());
             }
-            return isAnswered ? search.ask(query, isStream, Long.MAX_VALUE) : null; // it was for one asker alone
+            // The other query's response was not cacheable.
+            return isAnswered ? search.ask(query, isStream, Long.MAX_VALUE) : null;
         }
         byte[] answer = null;
         try {
@@ -129,7 +136,8 @@ final class CachingResolver {
             return answer;
         }
         long now = nanoClock.getAsLong();
-        if (answer == null && old.beginRefresh(RECHECK_NANOS, now)) { // perhaps it only takes longer
+        // The servers may only be slow, so keep trying in the background.
+        if (answer == null && old.beginRefresh(RECHECK_NANOS, now)) {
             background.run(() -> refresh(question, query, isStream));
         }
         return old.answer(query, isStream, now);
@@ -149,11 +157,11 @@ final class CachingResolver {
         if (kept != null) {
             cache.put(question, kept);
         } else if ((DnsHeader.flags(Memory.of(answer), 0) & DnsHeader.TRUNCATED) == 0) {
-            cache.remove(question); // what there was is not true any more
+            cache.remove(question); // The cached response is outdated.
         }
     }
 
-    /** Whether the server could not say whether there is such a name. */
+    /** Returns whether the response is an error other than NXDOMAIN. */
     private static boolean isFailure(byte[] answer) {
         int rcode = DnsHeader.rcode(Memory.of(answer), 0);
         return rcode != Rcode.NOERROR && rcode != Rcode.NXDOMAIN;

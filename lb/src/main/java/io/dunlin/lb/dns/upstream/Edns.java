@@ -6,22 +6,27 @@ import io.dunlin.lb.dns.Records;
 import io.dunlin.vxlan.wire.Memory;
 import org.jspecify.annotations.Nullable;
 
-/** The OPT record of a query, by which both sides say what they can do beyond RFC 1035 (RFC 6891). */
+/**
+ * Reads and edits the EDNS OPT record, with which a client and a server advertise capabilities beyond RFC 1035 (RFC
+ * 6891).
+ */
 final class Edns {
-    /** Bytes that an answer over UDP may have without EDNS. */
+    /** The maximum size of a UDP response without EDNS, in bytes. */
     static final int LEAST_UDP_SIZE = 512;
 
-    /** Bytes of the longest answer over UDP that we take: what RFC 6891 section 6.2.5 recommends to begin with. */
+    /**
+     * The largest UDP response accepted, in bytes, which is the starting value that RFC 6891 section 6.2.5 recommends.
+     */
     static final int MAX_UDP_SIZE = 4096;
 
-    /** Of an answer that depends on the network of who asks (RFC 7871). */
+    /** The code of the Client Subnet option, which makes a response depend on the client's network (RFC 7871). */
     private static final int CLIENT_SUBNET = 8;
 
     private static final int DNSSEC_OK = 0x8000;
 
     private Edns() {}
 
-    /** Null if there is none. */
+    /** Returns a cursor positioned at the OPT record, or null if there is none. */
     private static @Nullable Records find(byte[] message) {
         var records = new Records(message);
         while (records.next()) {
@@ -36,13 +41,13 @@ final class Edns {
         return find(message) != null;
     }
 
-    /** Bytes that the answer to a query may have over UDP: 512 to 4,096. */
+    /** Returns the maximum size of a UDP response to the query, from 512 to 4,096 bytes. */
     static int udpSize(byte[] query) {
         Records edns = find(query);
         return edns == null ? LEAST_UDP_SIZE : Math.clamp(edns.recordClass(), LEAST_UDP_SIZE, MAX_UDP_SIZE);
     }
 
-    /** Has the query ask for answers of no more than 4,096 bytes. */
+    /** Caps the UDP payload size that the query advertises at 4,096 bytes. */
     static void limitUdpSize(byte[] query) {
         Records edns = find(query);
         if (edns != null && edns.recordClass() > MAX_UDP_SIZE) {
@@ -50,13 +55,13 @@ final class Edns {
         }
     }
 
-    /** Whether the asker wants signatures (RFC 3225). */
+    /** Returns whether the query requests DNSSEC records (RFC 3225). */
     static boolean isDnssecOk(byte[] query) {
         Records edns = find(query);
         return edns != null && (Memory.of(query).u16(edns.ttlAt() + 2) & DNSSEC_OK) != 0;
     }
 
-    /** Whether the answer may be another one for another asker. */
+    /** Returns whether the query has a Client Subnet option, so that the response may differ between clients. */
     static boolean hasClientSubnet(byte[] query) {
         Records edns = find(query);
         if (edns == null) {
@@ -73,7 +78,10 @@ final class Edns {
         return false;
     }
 
-    /** The same message without the record; the message itself if it has none, or one that others stand behind. */
+    /**
+     * Returns a copy of the message without its OPT record. Returns the message itself if it has no OPT record, or if
+     * other records follow that.
+     */
     static byte[] without(byte[] message) {
         Records edns = find(message);
         if (edns == null || edns.end() != message.length) {

@@ -4,25 +4,25 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** How messages get to servers and back. Any thread, several at once. */
+/** The transport that exchanges DNS messages with upstream servers. Implementations must be thread-safe. */
 public interface Exchange {
     /**
-     * Opens a way to a server, from a source port that nobody can guess (RFC 5452 section 9.2).
+     * Opens a channel to a server from an unpredictable source port (RFC 5452 section 9.2).
      *
-     * @param timeoutNanos for a connection to be made
-     * @throws IOException the server cannot be reached
+     * @param timeoutNanos the connect timeout
+     * @throws IOException if the server is unreachable
      */
     Conversation open(InetSocketAddress server, boolean isStream, long timeoutNanos) throws IOException;
 
-    /** One query's way. Belongs to one thread. */
+    /** The channel for one query to one server. Not thread-safe. */
     interface Conversation extends AutoCloseable {
         void send(byte[] message) throws IOException;
 
         /**
-         * Waits for the next message from that server, and no other.
+         * Waits for the next message from the server. Messages from other sources are ignored.
          *
-         * @return null: none came in time
-         * @throws IOException none will come
+         * @return the message, or null on timeout
+         * @throws IOException if the channel has failed
          */
         byte @Nullable [] receive(long timeoutNanos) throws IOException;
 

@@ -12,11 +12,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks {@link Upstreams} for whoever cannot wait: each query on a virtual thread of its own, a bounded number at once. What they said before is given
- * again as long as it may be. Any thread.
+ * Forwards queries to {@link Upstreams} asynchronously, for callers that must not block. Each query runs on its own
+ * virtual thread, and the number in flight is bounded. Responses are cached according to their TTL. Thread-safe.
  */
 public final class Forwarder implements AutoCloseable {
-    /** Stands for the askers of what is asked for ahead of time. */
+    /** The pseudo-client that background cache refreshes count against. */
     private static final Object NOBODY = new Object();
 
     private final CachingResolver resolver;
@@ -26,15 +26,15 @@ public final class Forwarder implements AutoCloseable {
     private final Map<Object, Integer> perAsker = new ConcurrentHashMap<>();
     private final ExecutorService threads;
 
-    /** Bounds what is under way as {@code config} says. */
+    /** Creates a forwarder with the concurrency limits of {@code config} and no search domains. */
     public Forwarder(UpstreamConfig config, Upstreams upstreams) {
         this(config, upstreams, List::of);
     }
 
     /**
-     * Tries names of one label in these domains too, where nobody knows them as they are.
+     * Creates a forwarder that retries unresolved single-label names in the given search domains.
      *
-     * @param search the domains, in their order, as they are when it is asked
+     * @param search supplies the current search domains, in order
      */
     public Forwarder(UpstreamConfig config, Upstreams upstreams, Supplier<List<String>> search) {
         this.most = config.maxInFlight();
@@ -61,21 +61,22 @@ public final class Forwarder implements AutoCloseable {
     }
 
     /**
-     * Gives the answer to a query if others have had it before, without asking or waiting.
+     * Returns the cached response to a query, without blocking.
      *
-     * @param isStream whether it came over TCP
-     * @return null: it has to be {@linkplain #forward asked for}
+     * @param isStream whether the query came over TCP
+     * @return the response, or null if the query must be {@linkplain #forward forwarded}
      */
     public byte @Nullable [] known(byte[] query, boolean isStream) {
         return resolver.known(query, isStream);
     }
 
     /**
-     * Has a query answered. The answer comes later, on another thread, but it comes: null if no server had one.
+     * Resolves a query asynchronously. If the query is accepted, the callback is always invoked on another thread, with
+     * null if no server responded.
      *
-     * @param asker who asks: an endpoint, an address. Each has its share of what can be under way
-     * @param isStream whether it came over TCP
-     * @return false: too much is under way, or it is closed, and nothing will come
+     * @param asker identifies the client, such as an endpoint or an address, for the per-client limit
+     * @param isStream whether the query came over TCP
+     * @return false if a limit is reached or the forwarder is closed; the callback is then not invoked
      */
     public boolean forward(Object asker, byte[] query, boolean isStream, Consumer<byte @Nullable []> answered) {
         if (!begin(asker)) {
@@ -115,12 +116,12 @@ public final class Forwarder implements AutoCloseable {
         perAsker.computeIfPresent(asker, (_, count) -> count > 1 ? count - 1 : null);
     }
 
-    /** Queries that are under way. */
+    /** Returns the number of queries in flight. */
     public int inFlight() {
         return inFlight.get();
     }
 
-    /** Ends: what is under way is given up, and answered so. */
+    /** Closes the forwarder. Queries in flight are aborted, and their callbacks are invoked as for a failure. */
     @Override
     public void close() {
         threads.shutdownNow();

@@ -16,21 +16,25 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One query on its way to several servers: while a slow one is waited for, others can be asked. Belongs to one thread.
+ * Sends one query to several servers with overlapping attempts, so that a slow server does not delay the next. Not
+ * thread-safe.
  *
- * <p>A server that does not know EDNS may answer with an error and a bare header, without the question (RFC 6891 section 7). It is asked again without
- * EDNS at once.
+ * <p>A server without EDNS support may respond with an error that consists of only a header (RFC 6891 section 7). The
+ * query is then retried immediately without EDNS.
  */
 final class QueryRace implements AutoCloseable {
-    /** Servers that are waited for at once: as many as the C library reads of resolv.conf (MAXNS). */
+    /**
+     * The maximum number of concurrent attempts, which equals the number of name servers that the C library reads from
+     * resolv.conf (MAXNS).
+     */
     static final int MAX_OPEN = 3;
 
-    /** How long one is listened to while others may answer too. */
+    /** How long to wait for one server before polling the next, when several attempts are open. */
     private static final long SLICE_NANOS = 50_000_000;
 
     private static final int ANY_ID = 0x10000;
 
-    /** How long a connection to a server may take. */
+    /** The connect timeout for a server. */
     private static final long CONNECT_NANOS = Upstreams.PATIENCE_NANOS;
 
     private static final class Runner {
@@ -66,26 +70,26 @@ final class QueryRace implements AutoCloseable {
         this.isStream = isStream;
     }
 
-    /** Servers that said something. */
+    /** Returns the servers that responded. */
     Set<InetSocketAddress> heard() {
         return heard;
     }
 
-    /** Servers that said nothing in the time that they were given, or are not there. */
+    /** Returns the servers that timed out or were unreachable. */
     Set<InetSocketAddress> silent() {
         return silent;
     }
 
-    /** The last answer that another server may know better. Null: there was none. */
+    /** Returns the last SERVFAIL, NOTIMP or REFUSED response, or null if there was none. */
     byte @Nullable [] refusal() {
         return refusal;
     }
 
     /**
-     * Asks one more server.
+     * Sends the query to another server.
      *
-     * @param timeoutNanos how long its answer counts
-     * @return false: nobody listens there
+     * @param timeoutNanos how long to accept a response from the server
+     * @return false if the server is unreachable
      */
     boolean ask(InetSocketAddress server, long timeoutNanos) {
         silent.add(server);
@@ -124,10 +128,10 @@ final class QueryRace implements AutoCloseable {
     }
 
     /**
-     * Waits for an answer of any server.
+     * Waits for a response from any server.
      *
-     * @param latest is not waited for any more when it has refused, or is not there; null: all are waited for
-     * @return null: there was none in time
+     * @param latest a server whose refusal or failure ends the wait early, or null to wait for all servers
+     * @return the response, or null if no usable one arrived in time
      */
     byte @Nullable [] await(long nanos, @Nullable InetSocketAddress latest) {
         long until = nanoClock.getAsLong() + nanos;
@@ -137,7 +141,7 @@ final class QueryRace implements AutoCloseable {
                 return null;
             }
             Runner runner = runners.removeFirst();
-            runners.addLast(runner); // the next one's turn
+            runners.addLast(runner); // Rotate, so that the next attempt is polled next.
             long wait = Math.min(runner.endNanos, until) - now;
             boolean isDone = wait <= 0 || hear(runner, runners.size() == 1 ? wait : Math.min(wait, SLICE_NANOS));
             if (!isDone) {
@@ -156,7 +160,7 @@ final class QueryRace implements AutoCloseable {
         return null;
     }
 
-    /** Whether nothing more is to be expected of the server. */
+    /** Waits for the server's response, and returns whether the attempt is finished. */
     private boolean hear(Runner runner, long waitNanos) {
         long end = nanoClock.getAsLong() + waitNanos;
         try {
@@ -182,7 +186,7 @@ final class QueryRace implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            return true; // nobody listens there, or not any more: as good as silence, and sooner known
+            return true; // The server is unreachable. Treat that like a timeout, without the wait.
         }
     }
 
@@ -193,7 +197,7 @@ final class QueryRace implements AutoCloseable {
         };
     }
 
-    /** Whether it says that the query was wrong, where the query's EDNS may be what was not understood. */
+    /** Returns whether the response is an error that a lack of EDNS support could have caused. */
     private static boolean isOfEdns(byte[] received) {
         int rcode = DnsHeader.rcode(Memory.of(received), 0);
         return rcode == Rcode.FORMERR || rcode == Rcode.NOTIMP;

@@ -11,24 +11,24 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /**
- * What resolv.conf(5) says, as far as we ask by it.
+ * The settings of resolv.conf(5) that are relevant to forwarding.
  *
- * @param nameservers whom to ask, in this order
- * @param search what a short name is tried with behind it; the last line that says so counts
+ * @param nameservers the name servers, in the order in which they are queried
+ * @param search the search domains, from the last {@code search} or {@code domain} line
  */
 public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
-    /** As many as are asked: three is what the C library reads. */
+    /** The maximum number of name servers used. The C library uses only three. */
     public static final int MAX_NAMESERVERS = 8;
 
     private static final int MAX_SEARCH = 32;
-    /** Longer than any; what is behind is not looked at. */
+    /** The maximum number of characters parsed, which exceeds any real file. The rest is ignored. */
     private static final int MAX_CHARACTERS = 65_536;
 
-    /** What the C library waits for an answer where the file does not say (RES_TIMEOUT), and how often it asks (RES_DFLRETRY). */
+    /** The C library's defaults for the timeout (RES_TIMEOUT) and the number of attempts (RES_DFLRETRY). */
     private static final int DEFAULT_SECONDS = 5;
 
     private static final int DEFAULT_ATTEMPTS = 2;
-    /** What it takes at most (RES_MAXRETRANS, RES_MAXRETRY). */
+    /** The C library's maximums for the timeout (RES_MAXRETRANS) and the number of attempts (RES_MAXRETRY). */
     private static final int MAX_SECONDS = 30;
 
     private static final int MAX_ATTEMPTS = 5;
@@ -41,9 +41,10 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
     }
 
     /**
-     * Reads the file's text. What is not understood is left out, as the C library does: the file is the host's, and others wrote it.
+     * Parses the contents of resolv.conf. Like the C library, this skips lines that it does not understand, because
+     * other software owns the file.
      *
-     * @param leftOut is told each line that was meant for us and is wrong
+     * @param leftOut receives each {@code nameserver} line that is invalid or exceeds the limit
      */
     public static ResolvConf parse(String text, Consumer<String> leftOut) {
         var nameservers = new ArrayList<IpAddress>();
@@ -58,21 +59,23 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
                     }
                 }
                 case "search", "domain" -> search = List.of(words).subList(1, Math.min(words.length, MAX_SEARCH + 1));
-                default -> {} // options, comments, and what others may know
+                default -> {} // Ignore options, comments and unknown directives.
             }
         }
         return new ResolvConf(nameservers, search);
     }
 
     /**
-     * Reads whom the C library would ask by the file's text, and how long. Without a {@code nameserver} line that is the local machine.
+     * Parses the servers, timeout and attempts that the C library would use for the given resolv.conf. Without a
+     * {@code nameserver} line, the server is the local host.
      *
-     * @param interfaces the index of a network interface by its name, for addresses like {@code fe80::1%eth0}; 0: there is none
-     * @param leftOut as of {@link #parse}
+     * @param interfaces maps an interface name to its index, or to 0 if it does not exist, for addresses such as
+     *     {@code fe80::1%eth0}
+     * @param leftOut receives skipped lines, as for {@link #parse}
      */
     public static UpstreamConfig upstream(String text, ToIntFunction<String> interfaces, Consumer<String> leftOut) {
         var servers = new LinkedHashMap<
-                String, InetSocketAddress>(); // by their text: addresses are equal that differ in their scope
+                String, InetSocketAddress>(); // Keyed by text, because InetAddress.equals ignores the scope.
         int seconds = DEFAULT_SECONDS;
         int attempts = DEFAULT_ATTEMPTS;
         boolean isNamed = false;
@@ -117,7 +120,7 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
             }
             return true;
         } catch (IllegalArgumentException e) {
-            return false; // a link-local one with its interface, say
+            return false; // For example, a link-local address with a scope.
         }
     }
 }

@@ -7,15 +7,18 @@ import java.net.UnknownHostException;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** An address as resolv.conf has it: a link-local one with its interface, by name or number, as in {@code fe80::1%eth0} (RFC 4007 section 11). */
+/**
+ * Parses an address in resolv.conf. A link-local address may have an interface name or index as its scope, as in
+ * {@code fe80::1%eth0} (RFC 4007 section 11).
+ */
 final class ScopedAddress {
     private ScopedAddress() {}
 
     /**
-     * Reads an address, and never asks a name server.
+     * Parses an address literal without any DNS lookup.
      *
-     * @param interfaces the index of a network interface by its name; 0: there is none
-     * @return null: it is none, or its interface is not there
+     * @param interfaces maps an interface name to its index, or to 0 if it does not exist
+     * @return the address, or null if it is malformed or its interface does not exist
      */
     static @Nullable InetAddress parse(String text, ToIntFunction<String> interfaces) {
         int percent = text.indexOf('%');

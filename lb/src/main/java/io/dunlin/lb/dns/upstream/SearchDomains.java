@@ -13,10 +13,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a name without a dot, such as {@code intranet}, in the host's search domains where it is asked for as it is and nobody knows it. musl asks so
- * whenever resolv.conf has {@code ndots:0} ({@code name_from_dns_search} in its lookup_name.c); the GNU C library goes on to the domains itself.
+ * Retries an unresolved single-label name, such as {@code intranet}, in the host's search domains. This is needed for
+ * musl, which skips the search domains when resolv.conf has {@code ndots:0} ({@code name_from_dns_search} in
+ * lookup_name.c). Glibc tries them itself.
  *
- * <p>The answer says that the short name stands for the long one (CNAME). Blocks the thread that asks.
+ * <p>The response contains a CNAME record from the short name to the qualified name. Calls block the calling thread.
  */
 final class SearchDomains {
     private static final int CNAME = 5;
@@ -29,7 +30,11 @@ final class SearchDomains {
     private final Upstreams upstreams;
     private final Supplier<List<String>> domains;
 
-    /** @param domains as they are when it is asked */
+    /**
+     * Creates a resolver on top of the given servers.
+     *
+     * @param domains supplies the current search domains
+     */
     SearchDomains(Upstreams upstreams, Supplier<List<String>> domains) {
         this.upstreams = upstreams;
         this.domains = domains;
@@ -39,7 +44,10 @@ final class SearchDomains {
         return domains.get();
     }
 
-    /** As {@link Upstreams#ask(byte[], boolean, long)}, which each domain may take anew. */
+    /**
+     * Resolves a query like {@link Upstreams#ask(byte[], boolean, long)}. The time limit applies to each search domain
+     * separately.
+     */
     byte @Nullable [] ask(byte[] query, boolean isStream, long mostNanos) {
         byte[] answer = upstreams.ask(query, isStream, mostNanos);
         if (answer == null || rcode(answer) == Rcode.NOERROR || !isShort(query)) {
@@ -59,7 +67,7 @@ final class SearchDomains {
         return DnsHeader.rcode(Memory.of(answer), 0);
     }
 
-    /** Whether it asks for addresses of a name that is one label. */
+    /** Returns whether the query is an A or AAAA query for a single-label name. */
     private static boolean isShort(byte[] query) {
         int end = new Records(query).end();
         int label = query[DnsHeader.LENGTH];
@@ -69,7 +77,7 @@ final class SearchDomains {
                 && (type == RecordType.A || type == RecordType.AAAA);
     }
 
-    /** The same query for the name in the domain. Null: there can be no such name. */
+    /** Returns the query with the domain appended to its name, or null if the resulting name is invalid. */
     private static byte @Nullable [] longer(byte[] query, String domain) {
         int root = DnsHeader.LENGTH + 1 + query[DnsHeader.LENGTH];
         var message = new ByteArrayOutputStream();
@@ -90,7 +98,10 @@ final class SearchDomains {
         return message.toByteArray();
     }
 
-    /** The answer for the long name as one for the short name. Names are written in full, as they stand elsewhere now. */
+    /**
+     * Converts the response for the qualified name into a response for the short name. Names are decompressed, because
+     * their offsets change.
+     */
     private static byte[] shortened(byte[] query, byte[] found) {
         var message = new ByteArrayOutputStream();
         message.write(found, 0, DnsHeader.LENGTH);
@@ -121,12 +132,13 @@ final class SearchDomains {
         Memory answer = Memory.of(bytes);
         answer.i32(alias + 6, answers + authorities == 1 ? 0 : shortest);
         DnsHeader.setId(answer, 0, DnsHeader.id(Memory.of(query), 0));
-        DnsHeader.setFlags(answer, 0, DnsHeader.flags(answer, 0) & ~AUTHENTIC_DATA); // the alias is ours
+        // The synthesized CNAME is not authenticated.
+        DnsHeader.setFlags(answer, 0, DnsHeader.flags(answer, 0) & ~AUTHENTIC_DATA);
         DnsHeader.setCounts(answer, 0, 1, answers, authorities, 0);
         return bytes;
     }
 
-    /** Empty: the record is of no use here. */
+    /** Returns the data of the current record, or an empty array if the record should be omitted. */
     private static byte[] data(byte[] found, Records records) {
         boolean isAnswer = records.section() == Records.ANSWER;
         int type = records.type();
@@ -137,7 +149,7 @@ final class SearchDomains {
             return records.nameAt(records.dataAt());
         }
         if (records.section() == Records.AUTHORITY && type == RecordType.SOA) {
-            // whose names nobody looks at: the server's and the mailbox are the root here
+            // Clients ignore the server and mailbox names of the SOA record, so both are set to the root.
             byte[] data = new byte[2 + SOA_NUMBERS];
             System.arraycopy(found, records.end() - SOA_NUMBERS, data, 2, SOA_NUMBERS);
             return data;

@@ -16,23 +16,25 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Over sockets of the host, one for each query: so each has a port of its own, and the kernel, to which it is connected, lets nothing
- * through that comes from elsewhere, and says when nobody listens there. While a datagram is waited for, it takes the memory that the query's EDNS
- * allows the answer, 4 KiB at most.
+ * An exchange that uses one host socket per query, so that each query has its own source port. The socket is connected,
+ * so the kernel filters out other senders and reports an unreachable port. A pending UDP receive holds a buffer of the
+ * query's EDNS payload size, at most 4 KiB.
  */
 public final class SocketExchange implements Exchange {
     private static final int NANOS_PER_MILLI = 1_000_000;
     private static final int FIRST_PORT = 1024;
     private static final int PORTS = 65_536 - FIRST_PORT;
-    /** Ports that are tried before the kernel chooses one, whose choice can be guessed more easily. */
+    /** The number of random ports tried before falling back to the kernel's choice, which is easier to predict. */
     private static final int TRIES = 16;
 
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
 
     /**
-     * @param random that several threads may use, and nobody can foretell
-     * @param nanoClock monotonic
+     * Creates an exchange.
+     *
+     * @param random a thread-safe, unpredictable source of port numbers
+     * @param nanoClock a monotonic clock, in nanoseconds
      */
     public SocketExchange(RandomGenerator random, LongSupplier nanoClock) {
         this.random = random;
@@ -72,7 +74,7 @@ public final class SocketExchange implements Exchange {
                     return null;
                 }
                 byte[] message = Arrays.copyOf(packet.getData(), packet.getLength());
-                if (message.length > size) { // more than was asked for, and cut
+                if (message.length > size) { // The response exceeded the advertised size and was truncated.
                     Memory memory = Memory.of(message);
                     DnsHeader.setFlags(memory, 0, DnsHeader.flags(memory, 0) | DnsHeader.TRUNCATED);
                 }
@@ -92,7 +94,7 @@ public final class SocketExchange implements Exchange {
                 socket.bind(new InetSocketAddress(FIRST_PORT + random.nextInt(PORTS)));
                 return;
             } catch (BindException e) {
-                // somebody has it: another
+                // The port is in use, so try another.
             }
         }
         socket.bind(new InetSocketAddress(0));
@@ -123,7 +125,7 @@ public final class SocketExchange implements Exchange {
                 try {
                     socket.close();
                 } catch (IOException e) {
-                    // it is not used any more
+                    // The socket is being discarded, so the failure does not matter.
                 }
             }
         };

@@ -9,22 +9,32 @@ import java.util.Arrays;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Messages over TCP: each behind its length in two bytes (RFC 1035 section 4.2.2, RFC 7766 section 8). */
+/**
+ * The framing of DNS messages over TCP, where each has a two-byte length prefix (RFC 1035 section 4.2.2, RFC 7766
+ * section 8).
+ */
 public final class StreamMessages {
-    /** Bytes before each message. */
+    /** The size of the length prefix, in bytes. */
     public static final int PREFIX = 2;
 
     private static final int NANOS_PER_MILLI = 1_000_000;
     private static final int MAX_LENGTH = 65_535;
-    /** What a message takes before it has come: a length is soon said, and the rest may never follow. */
+    /**
+     * The initial buffer size. The buffer grows as data arrives, because a peer can announce a large length and never
+     * send the data.
+     */
     private static final int FIRST_BYTES = 4096;
 
     private StreamMessages() {}
 
-    /** A message with its length, to be written at once: in two pieces it would be two packets, and some servers read one. */
+    /**
+     * Returns the message with its length prefix, for a single write. Two writes would produce two packets, which some
+     * servers mishandle.
+     */
     public static byte[] framed(byte[] message, int length) {
         if (length > MAX_LENGTH) {
-            throw new IllegalArgumentException("message of " + length + " bytes: allowed are " + MAX_LENGTH);
+            throw new IllegalArgumentException(
+                    "DNS message of " + length + " bytes is too long: the maximum is " + MAX_LENGTH);
         }
         var framed = new byte[PREFIX + length];
         framed[0] = (byte) (length >>> 8);
@@ -34,10 +44,10 @@ public final class StreamMessages {
     }
 
     /**
-     * Reads the next message, however slowly it comes, until the time is over.
+     * Reads the next message. The timeout applies to the whole message.
      *
-     * @return null: the other side has ended the connection, or the time is over before there is one
-     * @throws IOException the connection ended within a message
+     * @return the message, or null if the peer closed the connection or the timeout elapsed
+     * @throws IOException if the connection was closed in the middle of a message
      */
     public static byte @Nullable [] read(Socket socket, long timeoutNanos, LongSupplier nanoClock) throws IOException {
         long end = nanoClock.getAsLong() + timeoutNanos;
@@ -67,7 +77,7 @@ public final class StreamMessages {
             }
             if (read < 0) {
                 if (have > 0) {
-                    throw new EOFException("connection ended within a message");
+                    throw new EOFException("connection closed in the middle of a DNS message");
                 }
                 return null;
             }

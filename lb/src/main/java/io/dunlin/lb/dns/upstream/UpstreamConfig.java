@@ -6,15 +6,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Whom to ask for what a network does not know, and how long. Immutable; each method returns a changed copy.
+ * The upstream servers and limits for resolving external names. Immutable; the modifier methods return a copy.
  *
- * @param servers asked in this order; none: what is not known fails
- * @param timeout for one server's answer: 100 ms to 30 s. After 1.5 s without one the next server is asked as well, so a long timeout costs time only
- *     where no server answers. The C library's is 5 s, after which a workload's own resolver asks again
- * @param rounds how often all are asked before it is given up: 1 to 5
- * @param maxInFlight queries that are under way at once: 1 to 65,536. Each is a socket for every server that is waited for, three
- *     at most
- * @param maxPerAsker of these, how many for one asker: so that one that asks without end leaves the others some
+ * @param servers the servers, in the order in which they are queried; if empty, external names fail to resolve
+ * @param timeout the timeout per server, from 100 ms to 30 s. The next server is also queried after 1.5 s, so a long
+ *     timeout matters only if no server responds. The C library's default is 5 s, after which a workload's resolver
+ *     retries
+ * @param rounds the number of passes over the servers before a query fails, from 1 to 5
+ * @param maxInFlight the maximum number of concurrent queries, from 1 to 65,536. Each uses one socket per pending
+ *     server, at most three
+ * @param maxPerAsker the maximum number of concurrent queries per client, so that one client cannot starve the others
  */
 public record UpstreamConfig(
         List<InetSocketAddress> servers, Duration timeout, int rounds, int maxInFlight, int maxPerAsker) {
@@ -27,21 +28,22 @@ public record UpstreamConfig(
     public UpstreamConfig {
         servers = List.copyOf(servers);
         if (timeout.compareTo(Duration.ofMillis(100)) < 0 || timeout.compareTo(Duration.ofSeconds(30)) > 0) {
-            throw new IllegalArgumentException("upstream timeout " + timeout + ": allowed are 100 ms to 30 s");
+            throw new IllegalArgumentException("invalid upstream timeout " + timeout + ": expected 100 ms to 30 s");
         }
         if (rounds < 1 || rounds > 5) {
-            throw new IllegalArgumentException("asking upstream servers " + rounds + " times: allowed are 1 to 5");
+            throw new IllegalArgumentException("invalid number of upstream attempts " + rounds + ": expected 1 to 5");
         }
         if (maxInFlight < 1 || maxInFlight > 65_536) {
-            throw new IllegalArgumentException(maxInFlight + " queries in flight: allowed are 1 to 65536");
+            throw new IllegalArgumentException(
+                    "invalid limit of " + maxInFlight + " queries in flight: expected 1 to 65536");
         }
         if (maxPerAsker < 1 || maxPerAsker > maxInFlight) {
-            throw new IllegalArgumentException(
-                    maxPerAsker + " queries in flight for one asker: allowed are 1 to " + maxInFlight + ", as for all");
+            throw new IllegalArgumentException("invalid limit of " + maxPerAsker
+                    + " queries in flight per client: expected 1 to " + maxInFlight + ", the total limit");
         }
     }
 
-    /** These servers, at port 53. */
+    /** Returns a configuration with the given servers on port 53 and the default limits. */
     public static UpstreamConfig of(List<IpAddress> servers) {
         return new UpstreamConfig(
                 servers.stream()
@@ -53,7 +55,7 @@ public record UpstreamConfig(
                 DEFAULT_PER_ASKER);
     }
 
-    /** These servers, at ports of their own. */
+    /** Returns a copy with the given server addresses and ports. */
     public UpstreamConfig servers(List<InetSocketAddress> servers) {
         return new UpstreamConfig(servers, timeout, rounds, maxInFlight, maxPerAsker);
     }

@@ -14,19 +14,21 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks servers one after the other until one answers; a slow one goes on being listened to while the next is asked. Each query goes out with an id and from a port of its own, both random; what comes back
- * counts if it comes from that server, has that id, and repeats the question (RFC 5452 section 9.1). The rest of a message passes
- * both ways untouched, EDNS and all where a server knows it.
+ * Queries upstream servers in order until one responds. A slow server's response is still accepted while the next
+ * server is queried. Each query has a random ID and source port, and a response is accepted only if its source, ID and
+ * question match (RFC 5452 section 9.1). The rest of the message passes through unchanged in both directions, including
+ * EDNS if the server supports it.
  *
- * <p>A server that did not answer is asked last for a while. One that is a gateway of ours is not asked at all: it would ask us.
+ * <p>A server that did not respond is temporarily moved to the end of the order. A server that is one of this node's
+ * gateways is skipped, because it would cause a forwarding loop.
  *
- * <p>{@link #ask} may be called by several threads at once, and blocks them.
+ * <p>Thread-safe. {@link #ask} blocks the calling thread.
  */
 public final class Upstreams {
-    /** How long a server that did not answer is asked last. */
+    /** How long an unresponsive server stays at the end of the order. */
     static final long PENALTY_NANOS = 10_000_000_000L;
 
-    /** How long a server may be silent before the next one is asked as well. */
+    /** How long to wait for a server before also querying the next one. */
     static final long PATIENCE_NANOS = 1_500_000_000L;
 
     private final Supplier<UpstreamConfig> configs;
@@ -37,10 +39,13 @@ public final class Upstreams {
     private final Map<InetSocketAddress, Long> silentUntil = new ConcurrentHashMap<>();
 
     /**
-     * @param configs asked for each query, so that servers may change; called by the threads that ask
-     * @param isOwnGateway tells the addresses that we answer at ourselves, as they are when it is asked
-     * @param random that several threads may use, and nobody can foretell
-     * @param nanoClock monotonic
+     * Creates a client for the upstream servers.
+     *
+     * @param configs supplies the current configuration; called for each query on the querying thread, so the servers
+     *     may change
+     * @param isOwnGateway tests whether an address is currently one of this node's gateway addresses
+     * @param random a thread-safe, unpredictable source of query IDs
+     * @param nanoClock a monotonic clock, in nanoseconds
      */
     public Upstreams(
             Supplier<UpstreamConfig> configs,
@@ -56,20 +61,20 @@ public final class Upstreams {
     }
 
     /**
-     * Has a query answered.
+     * Resolves a query, and blocks until it is answered or times out.
      *
-     * @param query a whole message with one question
-     * @param isStream whether it came over TCP, and so the answer may be long
-     * @return its answer; null: no server had one
+     * @param query a complete message with one question
+     * @param isStream whether the query came over TCP, so that the response may be long
+     * @return the response, or null if no server responded
      */
     public byte @Nullable [] ask(byte[] query, boolean isStream) {
         return ask(query, isStream, Long.MAX_VALUE);
     }
 
     /**
-     * As {@link #ask(byte[], boolean)}, but gives up sooner.
+     * Like {@link #ask(byte[], boolean)}, with an overall time limit.
      *
-     * @param mostNanos that it may take
+     * @param mostNanos the maximum time to wait
      */
     byte @Nullable [] ask(byte[] query, boolean isStream, long mostNanos) {
         try (var race = new QueryRace(exchange, random, nanoClock, query, isStream)) {
@@ -105,7 +110,7 @@ public final class Upstreams {
         return race.await(timeout, null);
     }
 
-    /** Whom it asks now. */
+    /** Returns the currently configured servers. */
     List<InetSocketAddress> servers() {
         return configs.get().servers();
     }
@@ -114,7 +119,10 @@ public final class Upstreams {
         return nanoClock;
     }
 
-    /** Whether no server answered a moment ago: then whoever asks is told so before his own patience ends. */
+    /**
+     * Returns whether all servers have recently failed to respond. Queries then fail early, before the client's own
+     * timeout.
+     */
     private boolean areAllSilent(UpstreamConfig config) {
         long now = nanoClock.getAsLong();
         return config.servers().stream().allMatch(server -> isSilent(server, now));

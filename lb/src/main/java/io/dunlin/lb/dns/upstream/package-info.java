@@ -1,4 +1,7 @@
-/** Asking others for names that a network does not know: resolvers of the host, or given ones. Plain blocking code, for virtual threads. */
+/**
+ * Forwards queries for external names to upstream resolvers, either the host's or configured ones. The code is blocking
+ * and runs on virtual threads.
+ */
 @NullMarked
 package io.dunlin.lb.dns.upstream;
 
