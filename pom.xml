@@ -396,7 +396,7 @@
                 <argument>org.codehaus.plexus.classworlds.launcher.Launcher</argument>
                 <argument>-q</argument>
                 <argument>-f</argument>
-                <argument>${project.basedir}/format.xml</argument>
+                <argument>${project.basedir}/tools/format.xml</argument>
                 <argument>spotless:${format}</argument>
               </arguments>
             </configuration>

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- How the files of this repository are formatted. The build in pom.xml calls it on a JDK 25 (docs/adr/0002):
-     `mvn verify` complains of what `mvn validate -Dformat=apply` mends. -->
+<!-- The formatting rules of this repository. The build in ../pom.xml runs them on JDK 25 (docs/adr/0002):
+     `mvn verify` checks them, and `mvn validate -Dformat=apply` reformats the files. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.dunlin</groupId>
@@ -8,12 +8,14 @@
   <version>1</version>
   <packaging>pom</packaging>
   <build>
+    <directory>${project.basedir}/../target</directory>
     <plugins>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
         <configuration>
+          <baseDir>${maven.multiModuleProjectDirectory}</baseDir>
           <java>
             <includes>
               <include>*/src/*/java/**/*.java</include>
@@ -31,9 +33,8 @@
                 <include>**/*.md</include>
                 <include>**/*.yaml</include>
                 <include>**/pom.xml</include>
-                <include>format.xml</include>
+                <include>tools/*</include>
                 <include>overlay-node</include>
-                <include>launch.bash</include>
                 <include>benchmarks/run</include>
                 <include>benchmarks/ipam</include>
                 <include>.ci/run</include>

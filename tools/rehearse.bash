@@ -1,7 +1,8 @@
-# Sourced by ./overlay-node and packages/record-classes, for a JVM that is to learn what a node needs. They have set $jdk, $jar and $jvm_flags.
+# A training run for the JVM's class caches. Sourced by ./overlay-node and packages/record-classes, which set $jdk, $jar
+# and $jvm_flags.
 
-# rehearse node|manager FLAG... runs a node from its start until it is warm, with further flags for the JVM. A manager then begins a swarm.
-# Its address is loopback's, and hardly anybody else's.
+# rehearse node|manager FLAG... runs a node with additional JVM flags until it is warm; a manager then initializes a swarm.
+# The node binds a random loopback address, to avoid conflicts with other processes.
 rehearse() {
     local role=$1 directory address pid i
     shift
