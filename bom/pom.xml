@@ -4,7 +4,7 @@
   <!-- without a parent: whoever imports it gets versions of our modules and nothing else -->
   <groupId>io.dunlin</groupId>
   <artifactId>bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Dunlin: versions of all modules</name>
   <description>Import it in dependencyManagement, and name the modules without versions</description>
