@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,10 @@ class SupervisorLiveTest {
 
     private Path start(String name, List<String> command) throws IOException {
         Path output = directory.resolve(name + ".out");
-        var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        // A process inherits ignored signals, so under nohup the node would never see SIGHUP. systemd resets them too.
+        var withDefaultSignals = new ArrayList<>(List.of("env", "--default-signal=HUP"));
+        withDefaultSignals.addAll(command);
+        var builder = new ProcessBuilder(withDefaultSignals).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().put("NOTIFY_SOCKET", directory.resolve("notify").toString());
         builder.environment().put("XDG_RUNTIME_DIR", directory.toString());
         processes.push(builder.start());
