@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Dependencies point one way: cli → swarm → node and cluster, node → vxlan-core, and inside vxlan-core stages → io → packets → wire formats; gossip and ipam stand alone, lb
- * needs vxlan-core. The rooms of a node, its sub-packages, depend one way as well.
- * Each rule was seen to fail once (docs/adr/0003).
+ * Checks that dependencies point one way: cli → daemon → runners → swarm → node and cluster, node → vxlan-core, and
+ * inside vxlan-core stages → io → packets → wire formats. The modules gossip and ipam have no dependencies of ours. The
+ * subpackages of node are layered as well. Each rule has been seen to fail (docs/adr/0003).
  */
 class ArchitectureTest {
     private static final String NODE = "io.dunlin.node";
@@ -38,8 +38,8 @@ class ArchitectureTest {
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.dunlin");
 
-    /** Which rooms of a node use which others. All use its values and {@code background}. */
-    private static final Map<String, Set<String>> ROOMS = Map.ofEntries(
+    /** The subpackages of node that each subpackage may use, in addition to {@code background} and the value types. */
+    private static final Map<String, Set<String>> SUBPACKAGES = Map.ofEntries(
             Map.entry("addresses", Set.of("local", "peers", "records")),
             Map.entry("background", Set.of()),
             Map.entry("gateway", Set.of("host")),
@@ -58,8 +58,8 @@ class ArchitectureTest {
             Map.entry("upkeep", Set.of()),
             Map.entry("workers", Set.of("names", "path", "platform")));
 
-    /** What of {@code io.dunlin.node} puts the rooms together. The rest of that package are values, which the rooms use. */
-    private static final Set<String> LIVING = Set.of(
+    /** The classes of {@code io.dunlin.node} that assemble its subpackages. All others are value types. */
+    private static final Set<String> ASSEMBLY = Set.of(
             "Endings",
             "Endpoint",
             "EndpointNames",
@@ -83,8 +83,8 @@ class ArchitectureTest {
             "RemoteEndpoint",
             "ServedPort");
 
-    /** The same of {@code io.dunlin.swarm}. */
-    private static final Set<String> LIVING_IN_SWARM = Set.of(
+    /** The classes of {@code io.dunlin.swarm} that assemble its subpackages. */
+    private static final Set<String> ASSEMBLY_IN_SWARM = Set.of(
             "io.dunlin.swarm.MemorySwarm",
             "io.dunlin.swarm.OverlayPart",
             "io.dunlin.swarm.SwarmNode",
@@ -95,7 +95,7 @@ class ArchitectureTest {
 
     @Test
     void theRulesSeeTheProject() {
-        // a rule over no classes holds too: these are the ones the rules below name
+        // A rule that matches no class passes, so the packages that the rules name must exist.
         assertThat(CLASSES.stream().map(JavaClass::getPackageName))
                 .contains(
                         "io.dunlin.vxlan",
@@ -104,7 +104,9 @@ class ArchitectureTest {
                         "io.dunlin.vxlan.io",
                         "io.dunlin.vxlan.io.linux",
                         "io.dunlin.cluster.manager",
+                        "io.dunlin.daemon",
                         "io.dunlin.docker",
+                        "io.dunlin.runners.programs",
                         "io.dunlin.gossip",
                         "io.dunlin.gossip.netty",
                         "io.dunlin.gossip.transport",
@@ -149,14 +151,14 @@ class ArchitectureTest {
         noClasses()
                 .that(resideInAPackage("io.dunlin.gossip.."))
                 .and(not(resideInAPackage("io.dunlin.gossip.netty..")))
-                .and(not(nameMatching("io\\.dunlin\\.gossip\\.Gossip(Threads)?(\\$.*)?"))) // where it is put together
+                .and(not(nameMatching("io\\.dunlin\\.gossip\\.Gossip(Threads)?(\\$.*)?"))) // the assembly
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.netty.."))
                 .check(CLASSES);
     }
 
     @Test
-    void poolsUseTheJdkAlone() {
+    void poolsUseTheJdkOnly() {
         classes()
                 .that(resideInAPackage("io.dunlin.ipam.."))
                 .should()
@@ -165,7 +167,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void managersNeedPoolsCertificatesAndTheirLibraryAlone() {
+    void managersNeedPoolsCertificatesAndTheirLibraryOnly() {
         classes()
                 .that(resideInAPackage("io.dunlin.cluster.."))
                 .should()
@@ -176,7 +178,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void tcpNeedsPacketsAlone() {
+    void tcpNeedsPacketsOnly() {
         classes()
                 .that(resideInAPackage("io.dunlin.tcp"))
                 .should()
@@ -187,7 +189,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void channelsNeedTcpAndNettyAloneAndNobodyNeedsChannels() {
+    void channelsNeedTcpAndNettyOnlyAndNothingNeedsChannels() {
         classes()
                 .that(resideInAPackage("io.dunlin.netty.."))
                 .should()
@@ -227,12 +229,35 @@ class ArchitectureTest {
         noClasses()
                 .that(resideInAnyPackage("io.dunlin.swarm..", "io.dunlin.docker.."))
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.dunlin.cli.."))
+                .dependOnClassesThat(resideInAnyPackage("io.dunlin.runners..", "io.dunlin.daemon..", "io.dunlin.cli.."))
                 .check(CLASSES);
     }
 
     @Test
-    void servicesNeedTheCoreWithoutItsDevicesAndMapsThatShare() {
+    void onlySwarmUsesCluster() {
+        noClasses()
+                .that(not(resideInAnyPackage("io.dunlin.cluster..", "io.dunlin.swarm..")))
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.dunlin.cluster.."))
+                .check(CLASSES);
+    }
+
+    @Test
+    void theDaemonAndTheRunnersKnowNoCommandLine() {
+        noClasses()
+                .that(resideInAnyPackage("io.dunlin.daemon..", "io.dunlin.runners.."))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.dunlin.cli..", "picocli.."))
+                .check(CLASSES);
+        noClasses()
+                .that(resideInAPackage("io.dunlin.runners.."))
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.dunlin.daemon.."))
+                .check(CLASSES);
+    }
+
+    @Test
+    void servicesNeedTheCoreWithoutItsDevicesAndPersistentMaps() {
         classes()
                 .that(resideInAPackage("io.dunlin.lb"))
                 .should()
@@ -247,7 +272,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packetsDependOnWireFormatsAlone() {
+    void packetsDependOnWireFormatsOnly() {
         classes()
                 .that(resideInAPackage("io.dunlin.vxlan.packet.."))
                 .should()
@@ -257,7 +282,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void encryptionUsesTheJdkTheCoresPacketsAndPerhapsBouncyCastle() {
+    void encryptionUsesTheJdkTheCoresPacketsAndOptionallyBouncyCastle() {
         classes()
                 .that(resideInAPackage("io.dunlin.ipsec.."))
                 .should()
@@ -280,7 +305,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theCoreUsesTheJdkAlone() {
+    void theCoreUsesTheJdkOnly() {
         classes()
                 .that(resideInAPackage("io.dunlin.vxlan.."))
                 .should()
@@ -289,7 +314,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void nobodyBelowKnowsTheNodeAndNobodyKnowsTheCommandLine() {
+    void lowerLayersUseNeitherTheNodeNorTheCommandLine() {
         noClasses()
                 .that(resideInAPackage("io.dunlin.vxlan.."))
                 .should()
@@ -305,45 +330,48 @@ class ArchitectureTest {
 
     @Test
     void packagesFormNoCycles() {
-        slices().assignedFrom(new PackagesAndFloors()).should().beFreeOfCycles().check(CLASSES);
+        slices().assignedFrom(new PackagesAndAssemblies())
+                .should()
+                .beFreeOfCycles()
+                .check(CLASSES);
     }
 
-    /** A slice for each package; those that programs begin with have two floors, values below and living objects above all rooms. */
-    private static final class PackagesAndFloors implements SliceAssignment {
+    /** Assigns one slice to each package, and a second one to the assembling classes of node and swarm. */
+    private static final class PackagesAndAssemblies implements SliceAssignment {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return isLiving(type) || LIVING_IN_SWARM.contains(type.getName().split("\\$", -1)[0])
-                    ? SliceIdentifier.of("living objects of " + type.getPackageName())
+            return isAssembly(type) || ASSEMBLY_IN_SWARM.contains(type.getName().split("\\$", -1)[0])
+                    ? SliceIdentifier.of("assembly of " + type.getPackageName())
                     : SliceIdentifier.of(type.getPackageName());
         }
 
         @Override
         public String getDescription() {
-            return "packages, and the two floors of io.dunlin.node and io.dunlin.swarm";
+            return "packages, and the assemblies of io.dunlin.node and io.dunlin.swarm";
         }
     }
 
-    private static boolean isLiving(JavaClass type) {
+    private static boolean isAssembly(JavaClass type) {
         JavaClass outermost = type;
         while (outermost.getEnclosingClass().isPresent()) {
             outermost = outermost.getEnclosingClass().get();
         }
-        return outermost.getPackageName().equals(NODE) && LIVING.contains(outermost.getSimpleName());
+        return outermost.getPackageName().equals(NODE) && ASSEMBLY.contains(outermost.getSimpleName());
     }
 
     @Test
-    void theRoomsOfANodeDependOneWay() {
+    void theSubpackagesOfNodeAreLayered() {
         Set<String> seen = CLASSES.stream()
                 .map(JavaClass::getPackageName)
                 .filter(name -> name.startsWith(NODE + "."))
                 .map(name -> name.substring(NODE.length() + 1))
                 .collect(Collectors.toSet());
-        assertThat(seen).isEqualTo(ROOMS.keySet());
-        ROOMS.forEach((room, others) -> {
-            var allowed = new ArrayList<>(List.of(NODE, NODE + "." + room, NODE + ".background"));
+        assertThat(seen).isEqualTo(SUBPACKAGES.keySet());
+        SUBPACKAGES.forEach((subpackage, others) -> {
+            var allowed = new ArrayList<>(List.of(NODE, NODE + "." + subpackage, NODE + ".background"));
             others.forEach(other -> allowed.add(NODE + "." + other));
             noClasses()
-                    .that(resideInAPackage(NODE + "." + room))
+                    .that(resideInAPackage(NODE + "." + subpackage))
                     .should()
                     .dependOnClassesThat(
                             resideInAPackage(NODE + "..").and(not(resideInAnyPackage(allowed.toArray(String[]::new)))))
@@ -352,13 +380,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void noRoomKnowsALivingObject() {
-        assertThat(CLASSES.stream().filter(ArchitectureTest::isLiving).map(JavaClass::getSimpleName))
-                .containsAll(LIVING);
+    void noSubpackageUsesTheAssembly() {
+        assertThat(CLASSES.stream().filter(ArchitectureTest::isAssembly).map(JavaClass::getSimpleName))
+                .containsAll(ASSEMBLY);
         noClasses()
                 .that(resideInAPackage(NODE + ".*.."))
                 .should()
-                .dependOnClassesThat(DescribedPredicate.describe("are living objects", ArchitectureTest::isLiving))
+                .dependOnClassesThat(DescribedPredicate.describe("assemble the node", ArchitectureTest::isAssembly))
                 .check(CLASSES);
     }
 
@@ -374,7 +402,8 @@ class ArchitectureTest {
     @Test
     void coresTakeTimeAndRandomnessFromOutside() {
         noClasses()
-                .that(not(resideInAnyPackage("io.dunlin.cli..", "io.dunlin.examples..", "io.dunlin.testkit..")))
+                .that(not(resideInAnyPackage(
+                        "io.dunlin.cli..", "io.dunlin.daemon..", "io.dunlin.examples..", "io.dunlin.testkit..")))
                 .should()
                 .callCodeUnitWhere(readsClockOrSleepsOrRollsDice())
                 .check(CLASSES);
@@ -396,11 +425,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void theLibraryEndsNoProgramAndPrintsNothing() {
+    void theLibraryNeitherExitsNorPrints() {
         noClasses()
                 .that(resideInAnyPackage(
                         "io.dunlin.vxlan..",
                         "io.dunlin.cluster..",
+                        "io.dunlin.daemon..",
+                        "io.dunlin.runners..",
                         "io.dunlin.docker..",
                         "io.dunlin.gossip..",
                         "io.dunlin.ipam..",
@@ -433,8 +464,7 @@ class ArchitectureTest {
     void namesSayWhatAThingIs() {
         noClasses()
                 .that(resideInAPackage("io.dunlin.."))
-                .and(not(nameMatching(
-                        "io\\.dunlin\\.cluster\\.manager\\.Manager"))) // a node that manages a swarm is called so
+                .and(not(nameMatching("io\\.dunlin\\.cluster\\.manager\\.Manager"))) // Docker's term
                 .should()
                 .haveNameMatching(".*(Util|Utils|Helper|Manager|Impl)|.*\\.(Abstract|Base)[A-Z].*")
                 .check(CLASSES);

@@ -28,7 +28,12 @@ class FinalFieldsTest {
     void noLibraryIsAskedToSetAFinalField() {
         JavaClasses classes = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPackages("io.dunlin.cli", "io.dunlin.docker", "io.dunlin.swarm");
+                .importPackages(
+                        "io.dunlin.cli",
+                        "io.dunlin.daemon",
+                        "io.dunlin.runners",
+                        "io.dunlin.docker",
+                        "io.dunlin.swarm");
 
         assertThat(classes.contain(SwarmCommand.class)).isTrue();
         assertThat(classes.stream()

@@ -42,7 +42,8 @@ class SupervisorLiveTest {
         // A process inherits ignored signals, so under nohup the node would never see SIGHUP. systemd resets them too.
         var withDefaultSignals = new ArrayList<>(List.of("env", "--default-signal=HUP"));
         withDefaultSignals.addAll(command);
-        var builder = new ProcessBuilder(withDefaultSignals).redirectErrorStream(true).redirectOutput(output.toFile());
+        var builder =
+                new ProcessBuilder(withDefaultSignals).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().put("NOTIFY_SOCKET", directory.resolve("notify").toString());
         builder.environment().put("XDG_RUNTIME_DIR", directory.toString());
         processes.push(builder.start());
