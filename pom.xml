@@ -7,7 +7,8 @@
   <packaging>pom</packaging>
   <name>Dunlin</name>
   <description>An overlay network in user space that embeds in a JVM</description>
-  <!-- The project has no public address yet: .example is reserved (RFC 2606), and is to be replaced before anything is published -->
+  <!-- The project has no public address yet. The domain .example is reserved (RFC 2606); replace it before
+       publishing. -->
   <url>https://dunlin.example</url>
   <licenses>
     <license>
@@ -56,11 +57,13 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <java.release>25</java.release>
     <output>target</output>
-    <!-- `mvn validate -Dformat=apply` rewrites what `mvn verify` would complain of -->
+    <!-- `mvn validate -Dformat=apply` reformats the files that `mvn verify` would reject. -->
     <format>check</format>
-    <!-- How long these take depends on how fast a machine is emulated: they run in the profile "emulated" -->
+    <!-- The duration of these tests depends on the speed of the emulator, so only the profile "emulated" runs them. -->
     <tests.emulated>**/LinuxXfrmLiveTest.java</tests.emulated>
     <tests.limit>10 m</tests.limit>
+    <!-- Surefire's tag filter. The profile "slow" runs the tests that are excluded here. -->
+    <excludedGroups>slow</excludedGroups>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -249,10 +252,11 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:OperatorPrecedence:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup,org.junit.jupiter.params.BeforeParameterizedClassInvocation -XepOpt:NullAway:ExcludedFieldAnnotations=org.openjdk.jmh.annotations.Param</arg>
-              <!-- Each javac lives for seconds: the second compiler would cost more than it gives (vxlan-core: 28 s of CPU with it, 15 s without) -->
+              <!-- Each javac runs for seconds, so C2 costs more than it saves (vxlan-core: 28 s of CPU with it, 15
+                   s without). -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <!-- Error Prone reads javac's own classes, and javac runs in a JVM of the toolchain's JDK -->
+              <!-- Error Prone uses javac's internal classes, and javac runs in a JVM of the toolchain's JDK. -->
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -283,19 +287,19 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- class path, as most embedding programs have it; the launcher's jar too -->
+            <!-- Tests run on the class path, as most embedding programs and overlay-node do. -->
             <useModulePath>false</useModulePath>
             <argLine>--enable-native-access=ALL-UNNAMED -Xmx512m</argLine>
             <systemPropertyVariables>
-              <!-- Kept inputs of fuzz tests are run for what the tests assert. Jazzer's own detectors (of SQL injection and the like) cost six seconds in each
-                   JVM; the profile fuzz has them. -->
+              <!-- Fuzz tests replay their saved inputs without Jazzer's own detectors (SQL injection and the like),
+                   which cost six seconds per JVM. The profile fuzz enables them. -->
               <jazzer.hooks>false</jazzer.hooks>
-              <!-- of tests that state none themselves: a build ends, whatever a test waits for -->
+              <!-- The timeout of tests that declare none, so that a build always ends. -->
               <junit.jupiter.execution.timeout.default>${tests.limit}</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <excludes>
-              <!-- classes inside others, which is also Surefire's default -->
+              <!-- Nested classes are excluded, as in Surefire's default. -->
               <exclude>**/*$*</exclude>
               <exclude>${tests.emulated}</exclude>
             </excludes>
@@ -342,7 +346,7 @@
                     <exclude>ch.qos.logback:*</exclude>
                     <exclude>commons-logging:*</exclude>
                   </excludes>
-                  <message>The library logs through slf4j-api alone; only the jar that runs picks an implementation</message>
+                  <message>The library logs only through slf4j-api; the application chooses the implementation</message>
                 </bannedDependencies>
               </rules>
             </configuration>
@@ -350,14 +354,14 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- It does not say that it may run in several modules at a time (.mvn/maven.config), but locks what they share: .mvn/jvm.config spares us
-             Maven's warning for each module -->
+        <!-- This plugin is not marked thread-safe for parallel builds (.mvn/maven.config), but it locks its shared
+             state. .mvn/jvm.config suppresses Maven's warning. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
         <executions>
           <execution>
-            <!-- the id is what a person without such a JDK reads -->
+            <!-- Maven prints this id when no suitable JDK is installed. -->
             <id>needs a JDK ${java.release} or newer: install one in /usr/lib/jvm, or let JAVA${java.release}_HOME name it</id>
             <goals>
               <goal>select-jdk-toolchain</goal>
@@ -369,8 +373,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Spotless runs the formatter in Maven's own JVM, and a JDK 17 cannot parse Java 25: so Maven is started once more, on the
-             toolchain's JDK, for this one goal (docs/adr/0002) -->
+        <!-- Spotless runs the formatter in Maven's own JVM, and JDK 17 cannot parse Java 25. So a second Maven runs
+             this one goal on the toolchain's JDK (docs/adr/0002). -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.6.2</version>
@@ -412,8 +416,8 @@
 
   <profiles>
     <profile>
-      <!-- The jar plugin reads module-info.class with the jar tool of Maven's own JVM, and that of a JDK 17 knows no class file of Java 25:
-           this one file is compiled again, for 17 (docs/adr/0002). -->
+      <!-- The jar plugin reads module-info.class with the jar tool of Maven's own JVM, and JDK 17 cannot read Java
+           25 class files. So this one file is recompiled for release 17 (docs/adr/0002). -->
       <id>module-info</id>
       <activation>
         <file>
@@ -434,7 +438,8 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
-                  <!-- not where nothing was compiled: the tests would be compiled again, for a dependency that changed -->
+                  <!-- Skipped if nothing was compiled, because a changed class would cause the tests to be
+                       recompiled. -->
                   <target xmlns:unless="ant:unless">
                     <uptodate property="module-info.is.done" targetfile="${project.build.directory}/module-info.done">
                       <srcfiles dir="${project.build.outputDirectory}" includes="**/*.class" excludes="module-info.class" />
@@ -471,8 +476,8 @@
       </build>
     </profile>
     <profile>
-      <!-- What ./overlay-node and benchmarks/run build where there is no jar: the classes alone, in half the time. Analysis and format are for who
-           changes the code. In a directory of its own, so that `mvn verify` finds nothing there that it did not check. -->
+      <!-- The build that ./overlay-node and benchmarks/run use: no analysis, format check or tests, in half the
+           time. It has its own output directory, so that `mvn verify` never reuses unchecked classes. -->
       <id>program</id>
       <properties>
         <output>target/program</output>
@@ -499,12 +504,35 @@
       </build>
     </profile>
     <profile>
-      <!-- The namespaces suites with their long proofs: ten seconds of a capture, gigabytes over a bad network:
+      <!-- Runs only the tests tagged "slow": those with real engines, browsers, many processes or long timers.
+               mvn -Pslow verify -->
+      <id>slow</id>
+      <properties>
+        <groups>slow</groups>
+        <excludedGroups />
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is named with -Dtest runs whether or not it is slow. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups />
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs all tests, including the slow ones, in their long form: more rounds, more nodes, gigabytes over a
+           lossy network.
                mvn -Plong verify
                mvn -Plong -pl node -am verify -Dtest='*NamespaceTest' -Dsurefire.failIfNoSpecifiedTests=false -->
       <id>long</id>
       <properties>
         <tests.limit>2 h</tests.limit>
+        <excludedGroups />
       </properties>
       <build>
         <plugins>
@@ -521,9 +549,12 @@
       </build>
     </profile>
     <profile>
-      <!-- The tests beside a Linux that qemu emulates, and no others:
+      <!-- Runs only the tests against a Linux kernel in QEMU:
                mvn -Pemulated -pl node -am verify -->
       <id>emulated</id>
+      <properties>
+        <excludedGroups />
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -542,12 +573,13 @@
       </build>
     </profile>
     <profile>
-      <!-- Fuzzes each target (a class named XxxFuzzTest with one @FuzzTest method) for a bounded time, one after the other, each in a JVM of
-           its own, as Jazzer fuzzes one method per JVM; without this profile the same tests run over their kept inputs alone:
-               mvn -Pfuzz test                                                    # each target of each module for 60 s
+      <!-- Fuzzes each target (a class named XxxFuzzTest with one @FuzzTest method) for a bounded time. Each target
+           gets its own JVM, because Jazzer fuzzes one method per JVM. Without this profile the targets replay their
+           saved inputs.
+               mvn -Pfuzz test                                                    # every target for 60 s
                mvn -Pfuzz test -Dfuzz.seconds=600 -Dfuzz.target=Ipv4FuzzTest -pl vxlan-core -am
-           A finding fails the build, and its input is written to src/test/resources/…/XxxFuzzTestInputs, where it stays as a test. What
-           else it found out is kept in .cifuzz-corpus, where the next run begins. -->
+           A finding fails the build, and its input is saved in src/test/resources/…/XxxFuzzTestInputs as a
+           regression test. The generated corpus is kept in .cifuzz-corpus for the next run. -->
       <id>fuzz</id>
       <properties>
         <fuzz.seconds>60</fuzz.seconds>
@@ -577,7 +609,7 @@
       </build>
     </profile>
     <profile>
-      <!-- A Debian package and archives of overlay-node with the Java it needs, in packages/target; without analysis and tests:
+      <!-- Builds the Debian package, archive and image of overlay-node, with a Java runtime, in packages/target:
                mvn -Ppackages,program -pl packages -am package -->
       <id>packages</id>
       <modules>
@@ -585,7 +617,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- What Maven Central asks for beside each jar. Signatures need a key, which MAVEN_GPG_KEY has:
+      <!-- Adds the source and Javadoc jars that Maven Central requires. Signing needs a key in MAVEN_GPG_KEY:
                mvn -Prelease package
                mvn -Prelease deploy -Dgpg.skip=false -DaltDeploymentRepository=NAME::URL -->
       <id>release</id>
@@ -612,7 +644,7 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.12.0</version>
             <configuration>
-              <!-- a private class may be named in a comment, and a parameter without one is said by its name -->
+              <!-- Comments may refer to private classes, and self-explanatory parameters need no tag. -->
               <doclint>all,-missing,-reference</doclint>
               <failOnWarnings>true</failOnWarnings>
             </configuration>

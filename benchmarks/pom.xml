@@ -35,12 +35,12 @@
       <artifactId>lb</artifactId>
     </dependency>
     <dependency>
-      <!-- what the flow table is compared with -->
+      <!-- The baseline for the flow table. -->
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
     </dependency>
     <dependency>
-      <!-- one of the engines that are compared -->
+      <!-- One of the AES-GCM engines that are compared. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
@@ -82,7 +82,7 @@
             <id>default-compile</id>
             <configuration>
               <compilerArgs combine.children="append">
-                <!-- that JMH's processor leaves other annotations alone -->
+                <!-- JMH's processor does not claim other annotations, which javac would warn about. -->
                 <arg>-Xlint:-processing</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">
@@ -109,7 +109,7 @@
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
                 <filter>
-                  <!-- ours, of the same package, takes its place -->
+                  <!-- Our class of the same name replaces it. -->
                   <artifact>io.dunlin:node</artifact>
                   <excludes>
                     <exclude>io/dunlin/node/package-info.class</exclude>

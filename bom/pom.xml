@@ -1,14 +1,15 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- without a parent: whoever imports it gets versions of our modules and nothing else -->
+  <!-- The BOM has no parent, so that importing it sets only the versions of our modules. -->
   <groupId>io.dunlin</groupId>
   <artifactId>bom</artifactId>
   <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <name>Dunlin: versions of all modules</name>
-  <description>Import it in dependencyManagement, and name the modules without versions</description>
-  <!-- The project has no public address yet: .example is reserved (RFC 2606), and is to be replaced before anything is published -->
+  <name>Dunlin: bom</name>
+  <description>The bill of materials: import it in dependencyManagement to align the versions of all modules</description>
+  <!-- The project has no public address yet. The domain .example is reserved (RFC 2606); replace it before
+       publishing. -->
   <url>https://dunlin.example</url>
   <licenses>
     <license>
@@ -125,7 +126,7 @@
   </build>
   <profiles>
     <profile>
-      <!-- as in the other modules' parent -->
+      <!-- This repeats the profile of the parent POM. -->
       <id>release</id>
       <properties>
         <gpg.skip>true</gpg.skip>

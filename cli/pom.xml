@@ -8,7 +8,7 @@
   </parent>
   <artifactId>cli</artifactId>
   <name>Dunlin: overlay-node</name>
-  <description>The node to run, and its command line</description>
+  <description>The command line, overlay-node</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -77,7 +77,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- for the rules that hold between modules -->
+      <!-- ArchitectureTest checks the dependencies of all modules. -->
       <groupId>io.dunlin</groupId>
       <artifactId>netty</artifactId>
       <scope>test</scope>
@@ -131,7 +131,8 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The jar's first class, for the oldest Java that this compiler targets without a warning: it tells older ones what they lack -->
+            <!-- The entry point is compiled for the oldest release that javac targets without a warning, so that an
+                 old JVM can print which version is required. -->
             <id>launch</id>
             <phase>process-classes</phase>
             <goals>
@@ -159,7 +160,8 @@
             <configuration>
               <outputFile>${project.basedir}/target/overlay-node.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
-              <!-- Of Bouncy Castle only what is used, a quarter of it. All others look for classes by name, and are whole -->
+              <!-- Only Bouncy Castle is minimized, to a quarter of its size. The other libraries load classes by
+                   name and are included whole. -->
               <minimizeJar>true</minimizeJar>
               <filters>
                 <filter>
@@ -199,7 +201,7 @@
                   </includes>
                 </filter>
                 <filter>
-                  <!-- the same Apache License as ours -->
+                  <!-- Their copy of the Apache License is the same as ours. -->
                   <artifact>com.fasterxml.jackson*:*</artifact>
                   <excludes>
                     <exclude>META-INF/LICENSE</exclude>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>cluster</artifactId>
   <name>Dunlin: cluster</name>
-  <description>What the managers of a swarm agree on, and how</description>
+  <description>The swarm's control plane: Raft, cluster state, certificates and the scheduler</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -19,7 +19,7 @@
       <artifactId>ipam</artifactId>
     </dependency>
     <dependency>
-      <!-- certificates: the JDK reads them, and makes none -->
+      <!-- The JDK can read certificates but cannot create them. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>dunlin-compatibility</artifactId>
   <name>Dunlin: compatibility</name>
-  <description>Compares today's library, program and stored files with those of each release. Tests alone, not published</description>
+  <description>Tests that compare the library, the program and the stored formats with each release. Not published</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
@@ -20,20 +20,20 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- the program overlay-node; brings the library's modules -->
+      <!-- The program overlay-node, which brings in the library's modules. -->
       <groupId>io.dunlin</groupId>
       <artifactId>cli</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- a module of the library that the program does without -->
+      <!-- The one library module that the program does not use. -->
       <groupId>io.dunlin</groupId>
       <artifactId>netty</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- optional to programs, and part of what io.dunlin.metrics promises -->
+      <!-- An optional dependency that is part of the API of io.dunlin.metrics. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <scope>test</scope>
@@ -61,7 +61,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <!-- a module of tests alone has no target/classes -->
+            <!-- A module with only tests has no target/classes. -->
             <arg>-Xlint:-path</arg>
           </compilerArgs>
         </configuration>

@@ -27,7 +27,7 @@
       <artifactId>node</artifactId>
     </dependency>
     <dependency>
-      <!-- Docker speaks JSON -->
+      <!-- Docker's APIs use JSON. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

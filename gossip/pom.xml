@@ -8,7 +8,7 @@
   </parent>
   <artifactId>gossip</artifactId>
   <name>Dunlin: gossip</name>
-  <description>SWIM membership on memberlist's wire, and tables that always converge</description>
+  <description>SWIM membership with memberlist's wire format, and eventually consistent tables</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -56,7 +56,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- as Surefire runs them; tests read the JDK's management beans, which the module has no use for -->
+              <!-- Tests are compiled on the class path, as they are run, because some read management beans that
+                   the module does not require. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
@@ -66,7 +67,7 @@
   </build>
   <profiles>
     <profile>
-      <!-- the long simulation has clusters of 10,000, who know 10,000 each -->
+      <!-- The long simulation has 10,000 members, each with a list of 10,000 members. -->
       <id>long</id>
       <build>
         <plugins>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>ipam</artifactId>
   <name>Dunlin: ipam</name>
-  <description>Pools that hand out subnets, addresses, VNIs and ports, none of them twice</description>
+  <description>Pools that allocate subnets, addresses, VNIs and ports</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -41,7 +41,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- a collector that does not round arrays up to a megabyte: IpamScaleTest measures what they take -->
+          <!-- This collector does not round large arrays up to a megabyte; IpamScaleTest measures their size. -->
           <argLine>--enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xmx512m</argLine>
         </configuration>
       </plugin>
@@ -49,8 +49,9 @@
   </build>
   <profiles>
     <profile>
-      <!-- The parent's, and beside it twenty times as many random histories: ten million requests of one pool, two million of subnets.
-               mvn -Plong -pl ipam verify        # five minutes -->
+      <!-- Extends the parent's profile with twenty times as many random histories: ten million requests to one
+           pool, and two million for subnets.
+               mvn -Plong -pl ipam verify    # five minutes -->
       <id>long</id>
       <build>
         <plugins>
@@ -67,8 +68,10 @@
       </build>
     </profile>
     <profile>
-      <!-- Mutation testing: changes the code in a thousand places, and each change has to fail a test. docs/adr/0019 has those that fail none.
-               JAVA_HOME=<JDK 25> mvn -Ppit -pl ipam verify        # Maven on it, as Pitest runs tests in the JDK of Maven; 5 to 10 minutes; the report is in target/pit-reports
+      <!-- Mutation testing: each of about a thousand changes to the code must fail a test. docs/adr/0019 lists the
+           survivors. Maven itself must run on JDK 25, because Pitest runs the tests in Maven's JDK. It takes 5 to
+           10 minutes and writes target/pit-reports.
+               JAVA_HOME=<JDK 25> mvn -Ppit -pl ipam verify
                JAVA_HOME=<JDK 25> mvn -Ppit -pl ipam verify -Dpit.classes='io.dunlin.ipam.Cell*' -->
       <id>pit</id>
       <properties>
@@ -80,7 +83,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <!-- Pitest runs them itself -->
+              <!-- Pitest runs the tests itself. -->
               <skipTests>true</skipTests>
             </configuration>
           </plugin>
@@ -103,7 +106,7 @@
                 <jvmArg>-Djqwik.tries.default=15</jvmArg>
               </jvmArgs>
               <threads>2</threads>
-              <!-- a run that finds no tests, as with an older JDK, is none -->
+              <!-- A run that finds no tests, as happens on an older JDK, must fail. -->
               <coverageThreshold>90</coverageThreshold>
               <mutationThreshold>95</mutationThreshold>
               <timestampedReports>false</timestampedReports>

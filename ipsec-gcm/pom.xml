@@ -19,7 +19,7 @@
       <artifactId>vxlan-core</artifactId>
     </dependency>
     <dependency>
-      <!-- an engine where nothing native may run, and what the others are tested against -->
+      <!-- A pure Java AES-GCM engine, and the reference that the other engines are tested against. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
       <optional>true</optional>
@@ -59,7 +59,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- as Surefire runs them; tests read the JDK's management beans, which the module has no use for -->
+              <!-- Tests are compiled on the class path, as they are run, because some read management beans that
+                   the module does not require. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>lb</artifactId>
   <name>Dunlin: lb</name>
-  <description>Services in the data path: virtual IPs, round robin, flows, names</description>
+  <description>Load balancing and DNS: virtual IPs, round robin and the flow table</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -19,12 +19,12 @@
       <artifactId>vxlan-core</artifactId>
     </dependency>
     <dependency>
-      <!-- maps that share what did not change with the one before -->
+      <!-- Persistent maps, which share their unchanged parts between snapshots. -->
       <groupId>org.pcollections</groupId>
       <artifactId>pcollections</artifactId>
     </dependency>
     <dependency>
-      <!-- keeps answers of other name servers, each for its own time -->
+      <!-- The DNS cache, with a TTL per entry. -->
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
     </dependency>
@@ -54,7 +54,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- another reader and writer of messages, to compare with -->
+      <!-- An independent DNS codec to test against. -->
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
       <scope>test</scope>
@@ -70,7 +70,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- as they are run; a test of ours reads the JVM's own counters, which the module does not -->
+              <!-- Tests are compiled on the class path, as they are run, because some read management beans that
+                   the module does not require. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>

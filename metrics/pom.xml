@@ -8,7 +8,7 @@
   </parent>
   <artifactId>metrics</artifactId>
   <name>Dunlin: metrics</name>
-  <description>What a node counts, for Prometheus and Micrometer</description>
+  <description>A node's metrics, for Prometheus and Micrometer</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -19,7 +19,7 @@
       <artifactId>node</artifactId>
     </dependency>
     <dependency>
-      <!-- only programs that have a registry of its need it -->
+      <!-- Only programs that use a Micrometer registry need it. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>

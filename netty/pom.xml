@@ -8,7 +8,7 @@
   </parent>
   <artifactId>netty</artifactId>
   <name>Dunlin: netty</name>
-  <description>Netty's channels on the TCP of an endpoint</description>
+  <description>Netty channels on an endpoint's user-space TCP</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -52,7 +52,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- as Surefire runs them: the module itself needs no node -->
+              <!-- Tests are compiled on the class path, as they are run, because some read management beans that
+                   the module does not require. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>

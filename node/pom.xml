@@ -8,7 +8,7 @@
   </parent>
   <artifactId>node</artifactId>
   <name>Dunlin: node</name>
-  <description>An overlay node to embed</description>
+  <description>An embeddable overlay node</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -68,13 +68,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- asks for names -->
+      <!-- A DNS client for the tests. -->
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- dials by our sockets, as the next one; brings OkHttp along -->
+      <!-- Connects through our sockets, as does the JDBC driver. It brings in OkHttp. -->
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>mockwebserver3</artifactId>
       <scope>test</scope>
@@ -95,7 +95,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- as they are run; a test of ours reads the JVM's own counters, which the module does not -->
+              <!-- Tests are compiled on the class path, as they are run, because some read management beans that
+                   the module does not require. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
@@ -105,8 +106,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- These tests wait for nodes, kernels and programs more than they compute: three classes run at a time, each in a JVM of its own. Each
-               class has its own loopback addresses, and the names of its namespaces begin with the process id. -->
+          <!-- These tests mostly wait for nodes, the kernel and other programs, so three classes run at a time,
+               each in its own JVM. Each class has its own loopback addresses, and the names of its namespaces start
+               with the process ID. -->
           <forkCount>3</forkCount>
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>

@@ -9,13 +9,13 @@
   <artifactId>packages</artifactId>
   <packaging>pom</packaging>
   <name>Dunlin: packages</name>
-  <description>What people install overlay-node from. Not published with the modules</description>
+  <description>The Debian package, archive and image of overlay-node. Not published to Maven repositories</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>
   <dependencies>
-    <!-- so that its jar is there first -->
+    <!-- Ensures that the jar is built first. -->
     <dependency>
       <groupId>io.dunlin</groupId>
       <artifactId>cli</artifactId>
@@ -34,7 +34,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>false</skip> <!-- the profile program skips the formatter by the plugin's property -->
+              <skip>false</skip> <!-- The profile program sets this plugin's skip property for the formatter. -->
               <executable>${project.basedir}/build</executable>
             </configuration>
           </execution>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>swarm</artifactId>
   <name>Dunlin: swarm</name>
-  <description>A node of a swarm to embed</description>
+  <description>An embeddable swarm node</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -39,7 +39,7 @@
       <artifactId>node</artifactId>
     </dependency>
     <dependency>
-      <!-- the settings of services are JSON -->
+      <!-- Service settings are stored as JSON. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>tcp</artifactId>
   <name>Dunlin: tcp</name>
-  <description>TCP and UDP in user space, and Java's sockets on them</description>
+  <description>TCP and UDP in user space, with Java sockets on top</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

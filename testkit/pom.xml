@@ -8,7 +8,7 @@
   </parent>
   <artifactId>testkit</artifactId>
   <name>Dunlin: testkit</name>
-  <description>What tests of overlay networks need: a simulated underlay, namespaces, packets of others</description>
+  <description>Test support: a simulated underlay, network namespaces and reference packets</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

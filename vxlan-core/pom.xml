@@ -44,7 +44,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- as Surefire runs them; tests read the JDK's management beans, which the module has no use for -->
+              <!-- Tests are compiled on the class path, as they are run, because some read management beans that
+                   the module does not require. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
