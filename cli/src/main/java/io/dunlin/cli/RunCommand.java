@@ -1,12 +1,6 @@
 package io.dunlin.cli;
 
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.daemon.Daemon;
-import io.dunlin.daemon.FileWatch;
-import io.dunlin.daemon.HostAddress;
-import io.dunlin.daemon.NodeSupervisor;
-import io.dunlin.daemon.StateDirectory;
-import io.dunlin.daemon.WatchPorts;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.config.DeadEnds;
 import io.dunlin.daemon.config.ListenAddress;
@@ -18,6 +12,12 @@ import io.dunlin.daemon.config.StatePaths;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.daemon.lifecycle.FileWatch;
+import io.dunlin.daemon.lifecycle.HostAddress;
+import io.dunlin.daemon.lifecycle.NodeHost;
+import io.dunlin.daemon.lifecycle.NodeSupervisor;
+import io.dunlin.daemon.lifecycle.StateDirectory;
+import io.dunlin.daemon.lifecycle.WatchPorts;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.ipam.IpamConfig;
@@ -186,7 +186,7 @@ final class RunCommand implements Callable<Integer> {
         plan.ifPresent(each -> each.notes().forEach(this::note));
         plan.ifPresent(each -> DeadEnds.ofFile(each).forEach(line -> note("warning: " + line)));
         checkOptions(plan);
-        Daemon host = host(plan, steps);
+        NodeHost host = host(plan, steps);
         WatchPorts ports = watchPorts(plan);
         FileWatch changes = watch && config != null ? new FileWatch(config) : null;
         var stopped = new CountDownLatch(1);
@@ -229,7 +229,7 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /** Cleans up after a failed start before the caller prints the reason, so that the reason is the last line of the output. */
-    private void abandon(Daemon host, Thread onSignal, @Nullable FileWatch changes) {
+    private void abandon(NodeHost host, Thread onSignal, @Nullable FileWatch changes) {
         try {
             Runtime.getRuntime().removeShutdownHook(onSignal);
         } catch (IllegalStateException _) {
@@ -312,7 +312,7 @@ final class RunCommand implements Callable<Integer> {
         return Optional.empty();
     }
 
-    private Daemon host(Optional<NodePlan> plan, Consumer<String> steps) {
+    private NodeHost host(Optional<NodePlan> plan, Consumer<String> steps) {
         String node = plan.map(each -> each.node().name()).orElseGet(this::name);
         Path directory = state != null
                 ? state
@@ -321,7 +321,7 @@ final class RunCommand implements Callable<Integer> {
                         System.getProperty("user.name"),
                         System.getenv(),
                         Path.of(System.getProperty("user.home")));
-        return new Daemon(
+        return new NodeHost(
                 node,
                 file(steps),
                 this::withGiven,

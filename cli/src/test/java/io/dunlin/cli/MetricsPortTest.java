@@ -2,9 +2,9 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.daemon.WatchPorts;
 import io.dunlin.daemon.api.ControlDesk;
 import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.lifecycle.WatchPorts;
 import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.net.Socket;

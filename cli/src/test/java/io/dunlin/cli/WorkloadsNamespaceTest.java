@@ -2,9 +2,9 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.daemon.RunningNode;
 import io.dunlin.daemon.api.ControlDesk;
 import io.dunlin.daemon.config.NodeFile;
+import io.dunlin.daemon.lifecycle.RunningNode;
 import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.dunlin.daemon;
+package io.dunlin.daemon.lifecycle;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.daemon.api.ControlDesk;
@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code overlay-node run} keeps running: the host's place in a swarm, and its node, once that has somewhere to be. */
-public final class Daemon implements SwarmHost.Node, AutoCloseable {
+public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private static final String IDLE =
             "no node runs here yet: \"overlay-node swarm init\" begins a swarm, and \"swarm join\" joins one";
 
@@ -45,7 +45,7 @@ public final class Daemon implements SwarmHost.Node, AutoCloseable {
      * @param mayReveal whether whoever has the control socket may see keys
      * @param steps gets one line for each step, on any thread
      */
-    public Daemon(
+    public NodeHost(
             String name,
             Optional<Supplier<NodePlan>> file,
             UnaryOperator<NodePlan> given,

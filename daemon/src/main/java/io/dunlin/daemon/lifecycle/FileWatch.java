@@ -1,4 +1,4 @@
-package io.dunlin.daemon;
+package io.dunlin.daemon.lifecycle;
 
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;

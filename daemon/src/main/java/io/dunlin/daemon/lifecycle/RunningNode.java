@@ -1,4 +1,4 @@
-package io.dunlin.daemon;
+package io.dunlin.daemon.lifecycle;
 
 import io.dunlin.daemon.api.ControlDesk;
 import io.dunlin.daemon.api.ReloadReply;

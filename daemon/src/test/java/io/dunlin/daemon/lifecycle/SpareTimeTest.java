@@ -1,4 +1,4 @@
-package io.dunlin.daemon;
+package io.dunlin.daemon.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
