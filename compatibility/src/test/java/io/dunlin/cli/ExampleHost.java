@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.daemon.Daemon;
+import io.dunlin.daemon.lifecycle.NodeHost;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -11,17 +11,17 @@ import java.util.function.UnaryOperator;
 
 /** A host whose node has no file, and is in no swarm at first: what {@code overlay-node run} runs, for tests in other packages. */
 public final class ExampleHost implements AutoCloseable {
-    private final Daemon process;
+    private final NodeHost process;
     private final Path socket;
 
-    private ExampleHost(Daemon process, Path socket) {
+    private ExampleHost(NodeHost process, Path socket) {
         this.process = process;
         this.socket = socket;
     }
 
     public static ExampleHost start(Path directory) throws IOException {
         Path socket = directory.resolve("control.sock");
-        var process = new Daemon(
+        var process = new NodeHost(
                 "host9",
                 Optional.empty(),
                 UnaryOperator.identity(),
