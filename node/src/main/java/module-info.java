@@ -24,4 +24,8 @@ module io.dunlin.node {
             io.dunlin.swarm;
     exports io.dunlin.node.platform to
             io.dunlin.swarm;
+    exports io.dunlin.node.reconcile to
+            io.dunlin.swarm;
+    exports io.dunlin.node.upkeep to
+            io.dunlin.swarm;
 }

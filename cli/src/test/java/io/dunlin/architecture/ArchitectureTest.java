@@ -53,6 +53,7 @@ class ArchitectureTest {
             Map.entry("peers", Set.of("records")),
             Map.entry("platform", Set.of()),
             Map.entry("probes", Set.of("path", "peers", "records")),
+            Map.entry("reconcile", Set.of("upkeep")),
             Map.entry("records", Set.of()),
             Map.entry("services", Set.of("path", "peers", "platform", "records")),
             Map.entry("upkeep", Set.of()),
@@ -385,6 +386,7 @@ class ArchitectureTest {
                 .containsAll(ASSEMBLY);
         noClasses()
                 .that(resideInAPackage(NODE + ".*.."))
+                .and(not(resideInAPackage(NODE + ".reconcile"))) // It drives an assembled node from above.
                 .should()
                 .dependOnClassesThat(DescribedPredicate.describe("assemble the node", ArchitectureTest::isAssembly))
                 .check(CLASSES);

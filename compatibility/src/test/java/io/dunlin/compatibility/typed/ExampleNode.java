@@ -10,7 +10,6 @@ import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
-import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.handlers.Requests;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
@@ -95,8 +94,8 @@ final class ExampleNode implements AutoCloseable {
                 SecurityAssociations.NONE,
                 List.of(),
                 List.of());
-        var networks = new NetworkReconciler(node, plan, new Upkeep(), _ -> {});
-        return Requests.of(node, new FileReload(() -> plan, networks), true);
+
+        return Requests.of(node, FileReload.of(node, plan, () -> plan, new Upkeep(), _ -> {}), true);
     }
 
     Path socket() {

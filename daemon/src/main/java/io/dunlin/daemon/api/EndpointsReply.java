@@ -1,9 +1,9 @@
 package io.dunlin.daemon.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.DesiredState;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.Origin;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +52,8 @@ public record EndpointsReply(List<Endpoint> endpoints) {
          * @param spec with the addresses that it has
          */
         public static Endpoint of(
-                String network, NodePlan.Endpoint wanted, EndpointSpec spec, @Nullable String waitsFor) {
-            return of(network, spec, DesiredState.isByCommand(wanted.place()) ? "command" : "file", waitsFor);
+                String network, DesiredNetwork.Endpoint wanted, EndpointSpec spec, @Nullable String waitsFor) {
+            return of(network, spec, wanted.origin().equals(Origin.COMMAND) ? "command" : "file", waitsFor);
         }
 
         /** A container, which Docker has attached. */

@@ -1,9 +1,9 @@
 package io.dunlin.daemon.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.DesiredState;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.Origin;
 import io.dunlin.vxlan.wire.Cidr;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +57,7 @@ public record NetworksReply(List<Network> networks) {
             return columns.lines("  ");
         }
 
-        public static Network of(OverlayNetwork network, NodePlan.Network wanted) {
+        public static Network of(OverlayNetwork network, DesiredNetwork wanted) {
             var spec = network.spec();
             return new Network(
                     spec.name(),
@@ -67,7 +67,7 @@ public record NetworksReply(List<Network> networks) {
                     spec.isEncrypted(),
                     spec.isInternal(),
                     wanted.endpoints().size(),
-                    DesiredState.isByCommand(wanted.place()) ? "command" : "file",
+                    wanted.origin().equals(Origin.COMMAND) ? "command" : "file",
                     null);
         }
     }

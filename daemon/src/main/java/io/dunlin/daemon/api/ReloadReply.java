@@ -1,8 +1,8 @@
 package io.dunlin.daemon.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.dunlin.daemon.desired.Difference;
 import io.dunlin.daemon.desired.FileReload;
+import io.dunlin.node.reconcile.Difference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,15 +1,15 @@
 package io.dunlin.daemon.cni;
 
-import io.dunlin.daemon.desired.DesiredState;
-import io.dunlin.daemon.desired.Difference;
-import io.dunlin.daemon.desired.NetworkReconciler;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
-import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.reconcile.DesiredState;
+import io.dunlin.node.reconcile.Difference;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
+import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;
@@ -47,7 +47,7 @@ final class CniAttachments {
             try {
                 join(each.network());
                 var _ = networks.change(wanted -> with(wanted, each)); // kept up from now on, also where it has to wait
-            } catch (BadInput e) {
+            } catch (RejectedStateException e) {
                 lines.accept("container " + each.container() + " has lost its interface " + each.device() + ": "
                         + e.getMessage());
                 leave(each.network());

@@ -8,6 +8,7 @@ import io.dunlin.daemon.cni.CniAttachments.Attached;
 import io.dunlin.daemon.cni.CniAttachments.Valid;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.node.reconcile.RejectedStateException;
 import java.io.IOException;
 import java.util.List;
 
@@ -33,7 +34,7 @@ record CniRequest(CniAttachments attachments) implements Request {
             return done(call);
         } catch (CniException e) {
             return failure(call, e.code(), OneLine.of(e));
-        } catch (BadInput e) {
+        } catch (BadInput | RejectedStateException e) {
             return failure(call, CniException.INVALID_CONFIGURATION, OneLine.of(e));
         } catch (IOException e) {
             return failure(call, CniException.TRY_AGAIN_LATER, OneLine.of(e));

@@ -6,6 +6,7 @@ import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.lb.Service;
 import io.dunlin.node.PublishedPort;
+import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.net.InetAddress;
@@ -66,14 +67,14 @@ public final class DeadEnds {
                         found.add(plan.place() + "gossip cannot join " + seed + ": expected a port from 1 to 65535"));
     }
 
-    private void network(NodePlan.Network network) {
+    private void network(DesiredNetwork network) {
         network.spec().subnets().forEach(subnet -> subnet(network, subnet));
         network.endpoints().forEach(endpoint -> endpoint(network, endpoint));
         network.ports().forEach(this::port);
     }
 
     /** A subnet that the allocator refuses, such as a link-local one, still works with static addresses unless hosts treat it specially. */
-    private void subnet(NodePlan.Network network, Cidr subnet) {
+    private void subnet(DesiredNetwork network, Cidr subnet) {
         InetAddress base = subnet.base().toInetAddress();
         boolean needsAllocator = network.endpoints().stream()
                         .anyMatch(each -> each.spec().addresses().isEmpty())
@@ -87,7 +88,7 @@ public final class DeadEnds {
         }
     }
 
-    private void endpoint(NodePlan.Network network, NodePlan.Endpoint endpoint) {
+    private void endpoint(DesiredNetwork network, DesiredNetwork.Endpoint endpoint) {
         String whose = endpoint.place() + "endpoint \"" + endpoint.name() + "\": ";
         if (endpoint.spec().device().equals("lo")) {
             found.add(whose + "every namespace has a device lo already: choose another name");
@@ -104,7 +105,7 @@ public final class DeadEnds {
         }
     }
 
-    private void port(NodePlan.Port port) {
+    private void port(DesiredNetwork.Port port) {
         PublishedPort asked = port.spec().port();
         boolean isOnDataPath =
                 asked.address() == null || asked.address().equals(plan.node().dataPath());
@@ -116,7 +117,7 @@ public final class DeadEnds {
         }
     }
 
-    private void capacity(NodePlan.Network network) {
+    private void capacity(DesiredNetwork network) {
         long needed = network.endpoints().stream()
                         .filter(each -> each.spec().addresses().isEmpty())
                         .count()
@@ -134,7 +135,7 @@ public final class DeadEnds {
         }
     }
 
-    private static boolean hasVip(NodePlan.Service service) {
+    private static boolean hasVip(DesiredNetwork.Service service) {
         return service.spec().mode() == Service.Mode.VIP;
     }
 }

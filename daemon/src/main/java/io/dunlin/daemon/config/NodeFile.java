@@ -11,6 +11,8 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.RemoteSpec;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.Origin;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
@@ -294,7 +296,7 @@ public final class NodeFile {
         };
     }
 
-    private NodePlan.Network network(MappingReader from) {
+    private DesiredNetwork network(MappingReader from) {
         String name = from.name("name", "network", "backend");
         @Nullable Vni vni = from.has("vni") ? new Vni(from.whole("vni", NetworkSpec.FIRST_VNI, 0, Vni::new)) : null;
         int mtu = from.whole("mtu", 1450, 0, NetworkSpec.named(name)::mtu);
@@ -332,8 +334,8 @@ public final class NodeFile {
                 .stream()
                 .map(this::remote)
                 .toList();
-        return new NodePlan.Network(
-                from.place(),
+        return new DesiredNetwork(
+                Origin.file(from.place()),
                 spec,
                 hasGateway,
                 endpoints,
@@ -342,7 +344,7 @@ public final class NodeFile {
                 ServicesReader.published(from));
     }
 
-    private NodePlan.Endpoint endpoint(MappingReader from) {
+    private DesiredNetwork.Endpoint endpoint(MappingReader from) {
         String name = from.name("name", "endpoint", "web.1");
         List<IpAddress> addresses = from.each("addresses", "10.0.0.2", IpAddress::parse);
         String device = from.optional("device", "eth0", Function.identity()).orElse(EndpointSpec.DEFAULT_DEVICE);
@@ -354,7 +356,7 @@ public final class NodeFile {
         var spec = valid(from.place(), () -> new EndpointSpec(name, addresses, device, place, routes, service, weight));
         @Nullable
         Boolean gateway = from.optional("gateway", "true", NodeFile::yesOrNo).orElse(null);
-        return new NodePlan.Endpoint(from.place(), spec, gateway);
+        return new DesiredNetwork.Endpoint(Origin.file(from.place()), spec, gateway);
     }
 
     private static EndpointSpec.Place place(MappingReader from) {
@@ -383,13 +385,13 @@ public final class NodeFile {
         return Path.of(path);
     }
 
-    private NodePlan.Remote remote(MappingReader from) {
+    private DesiredNetwork.Remote remote(MappingReader from) {
         String name = from.name("name", "endpoint", "web.2");
         List<IpAddress> addresses = from.each("addresses", "10.0.0.3", IpAddress::parse);
         var vtep = from.required("vtep", "192.168.39.2", IpAddress::parse);
         var mac = from.optional("mac", "\"02:42:0a:00:00:03\"", MacAddress::parse);
         var spec = valid(from.place(), () -> new RemoteSpec(name, addresses, vtep, mac.orElse(null)));
-        return new NodePlan.Remote(from.place(), spec);
+        return new DesiredNetwork.Remote(Origin.file(from.place()), spec);
     }
 
     /** What {@code make} makes; its {@link IllegalArgumentException} is a {@link BadInput} with the place. */

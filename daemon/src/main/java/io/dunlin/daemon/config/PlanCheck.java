@@ -4,6 +4,7 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.PublishedPort;
+import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.vxlan.InnerMtu;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -94,7 +95,7 @@ public final class PlanCheck {
     }
 
     /** @param taken the host's, and whose they are */
-    private static void ports(NodePlan.Network network, Map<String, String> taken) {
+    private static void ports(DesiredNetwork network, Map<String, String> taken) {
         for (var port : network.ports()) {
             String whose = "service \"" + port.spec().service() + "\"";
             PublishedPort asked = port.spec().port();
@@ -142,7 +143,7 @@ public final class PlanCheck {
         }
     }
 
-    private void subnets(NodePlan.Network network) {
+    private void subnets(DesiredNetwork network) {
         for (Cidr subnet : network.spec().subnets()) {
             IpAddress own = dataPath();
             if (subnet.contains(own)) {
@@ -152,7 +153,7 @@ public final class PlanCheck {
         }
     }
 
-    private void mtu(NodePlan.Network network) {
+    private void mtu(DesiredNetwork network) {
         // Without a number the node asks the interface, and checks again then.
         int underlay =
                 plan.node().underlayMtu() == 0 ? MAXIMUM_MTU : plan.node().underlayMtu();
@@ -171,7 +172,7 @@ public final class PlanCheck {
         }
     }
 
-    private static void gateway(NodePlan.Network network) {
+    private static void gateway(DesiredNetwork network) {
         if (!network.spec().isInternal()) {
             return;
         }
@@ -188,7 +189,7 @@ public final class PlanCheck {
         }
     }
 
-    private void attachments(NodePlan.Network network) {
+    private void attachments(DesiredNetwork network) {
         var names = new HashMap<String, Named>();
         var addresses = new HashMap<IpAddress, String>();
         for (var endpoint : network.endpoints()) {
@@ -214,7 +215,7 @@ public final class PlanCheck {
     }
 
     /** A service may have an endpoint's name, but not its address. */
-    private static void services(NodePlan.Network network, Map<IpAddress, String> addresses) {
+    private static void services(DesiredNetwork network, Map<IpAddress, String> addresses) {
         var names = new HashMap<String, Named>();
         for (var service : network.services()) {
             String name = service.spec().name();
@@ -224,7 +225,7 @@ public final class PlanCheck {
     }
 
     /** Refuses a name that is taken. Upper and lower case are one, as in DNS (RFC 4343), where workloads ask for these names. */
-    private static void name(NodePlan.Network network, Named one, Map<String, Named> names) {
+    private static void name(DesiredNetwork network, Named one, Map<String, Named> names) {
         Named first = names.putIfAbsent(one.name().toLowerCase(Locale.ROOT), one);
         if (first != null) {
             boolean isSame = first.name().equals(one.name());
@@ -246,7 +247,7 @@ public final class PlanCheck {
 
     /** @param all taken ones, and whose they are */
     private static void addresses(
-            NodePlan.Network network,
+            DesiredNetwork network,
             String place,
             String kind,
             String name,
@@ -283,7 +284,7 @@ public final class PlanCheck {
         }
     }
 
-    private void device(NodePlan.Endpoint endpoint) {
+    private void device(DesiredNetwork.Endpoint endpoint) {
         var spec = endpoint.spec();
         String where = switch (spec.place()) {
             case EndpointSpec.Place.NamespacePath(var path) -> "namespace " + path;
@@ -298,7 +299,7 @@ public final class PlanCheck {
         }
     }
 
-    private void tun(NodePlan.Endpoint endpoint) {
+    private void tun(DesiredNetwork.Endpoint endpoint) {
         EndpointSpec spec = endpoint.spec();
         if (spec.place() instanceof EndpointSpec.Place.InMemory) {
             return;
@@ -315,7 +316,7 @@ public final class PlanCheck {
         }
     }
 
-    private static void routes(NodePlan.Endpoint endpoint) {
+    private static void routes(DesiredNetwork.Endpoint endpoint) {
         for (Cidr route : endpoint.spec().routes()) {
             boolean ipv4 = route.base().isIpv4();
             if (!endpoint.spec().addresses().isEmpty()
@@ -327,7 +328,7 @@ public final class PlanCheck {
         }
     }
 
-    private void vtep(NodePlan.Remote remote) {
+    private void vtep(DesiredNetwork.Remote remote) {
         @Nullable IpAddress vtep = remote.spec().vtep();
         IpAddress own = dataPath();
         if (vtep == null) {

@@ -5,6 +5,8 @@ import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.Origin;
 import java.util.List;
 import java.util.function.Function;
 
@@ -12,12 +14,12 @@ import java.util.function.Function;
 final class ServicesReader {
     private ServicesReader() {}
 
-    static List<NodePlan.Service> read(MappingReader network) {
+    static List<DesiredNetwork.Service> read(MappingReader network) {
         return services(network).stream().map(ServicesReader::service).toList();
     }
 
     /** Reads the ports of the host that lead to services. */
-    static List<NodePlan.Port> published(MappingReader network) {
+    static List<DesiredNetwork.Port> published(MappingReader network) {
         return services(network).stream()
                 .flatMap(from -> {
                     ServiceSpec service = service(from).spec();
@@ -26,7 +28,8 @@ final class ServicesReader {
                             .toList();
                     return NodeFile.valid(from.place(), () -> {
                         PublishedPort.check(service, ports);
-                        return ports.stream().map(port -> new NodePlan.Port(from.place(), service.name(), port));
+                        return ports.stream()
+                                .map(port -> new DesiredNetwork.Port(Origin.file(from.place()), service.name(), port));
                     });
                 })
                 .toList();
@@ -49,7 +52,7 @@ final class ServicesReader {
                 "healthRetries");
     }
 
-    private static NodePlan.Service service(MappingReader from) {
+    private static DesiredNetwork.Service service(MappingReader from) {
         return NodeFile.valid(from.place(), () -> {
             ServiceSpec spec = ServiceSpec.named(from.name("name", "service", "web"));
             for (String vip : from.each("vips", "10.0.0.80", Function.identity())) {
@@ -66,7 +69,8 @@ final class ServicesReader {
                     .orElse(spec);
             boolean prefersLocal =
                     from.optional("preferLocal", "true", NodeFile::yesOrNo).orElse(false);
-            return new NodePlan.Service(from.place(), health(from).of(prefersLocal ? spec.preferLocal() : spec));
+            return new DesiredNetwork.Service(
+                    Origin.file(from.place()), health(from).of(prefersLocal ? spec.preferLocal() : spec));
         });
     }
 

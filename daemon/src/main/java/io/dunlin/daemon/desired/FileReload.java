@@ -2,6 +2,11 @@ package io.dunlin.daemon.desired;
 
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.DesiredState;
+import io.dunlin.node.reconcile.Difference;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.upkeep.Upkeep;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +24,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file reads it, as at the start
  */
-public record FileReload(Supplier<NodePlan> file, NetworkReconciler networks) {
+public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconciler networks) {
     /** For what is put up: it mostly takes milliseconds. What takes longer is reported as waiting. */
     private static final Duration MOMENT = Duration.ofSeconds(5);
+
+    /** Creates the reconciler for a node that was started with the plan. Nothing is applied before {@link NetworkReconciler#start}. */
+    public static FileReload of(
+            OverlayNode node, NodePlan plan, Supplier<NodePlan> file, Upkeep upkeep, Consumer<String> log) {
+        var rules = new PlanRules(plan);
+        return new FileReload(file, rules, new NetworkReconciler(node, rules.initialState(), upkeep, log));
+    }
 
     /**
      * What a reload did, or would do.
@@ -47,7 +60,9 @@ public record FileReload(Supplier<NodePlan> file, NetworkReconciler networks) {
         NodePlan plan = read();
         DesiredState now = networks.wanted();
         return new Outcome(
-                Difference.between(now.networks(), now.reload(plan).networks()), now.needsRestart(plan), List.of());
+                Difference.between(now.networks(), rules.reload(now, plan).networks()),
+                rules.needsRestart(plan),
+                List.of());
     }
 
     /**
@@ -57,13 +72,18 @@ public record FileReload(Supplier<NodePlan> file, NetworkReconciler networks) {
      */
     public Outcome run() throws InterruptedException {
         NodePlan plan = read();
-        NetworkReconciler.Change change = networks.change(wanted -> wanted.reload(plan));
+        NetworkReconciler.Change change;
+        try {
+            change = networks.change(wanted -> rules.reload(wanted, plan));
+        } catch (RejectedStateException e) {
+            throw new BadInput(String.valueOf(e.getMessage()), e);
+        }
         await(change.begun().values().stream().map(Upkeep.Progress::tried).toList());
         var waiting = new ArrayList<Waiting>();
         for (Difference.Item item : change.begun().keySet()) {
             networks.waitsFor(item).ifPresent(why -> waiting.add(new Waiting(item, why)));
         }
-        return new Outcome(change.difference(), networks.wanted().needsRestart(plan), waiting);
+        return new Outcome(change.difference(), rules.needsRestart(plan), waiting);
     }
 
     private NodePlan read() {

@@ -1,7 +1,4 @@
-/**
- * What is wanted of a running node's networks, by its file and by commands. It is in {@link io.dunlin.daemon.desired.DesiredState}, and
- * {@link io.dunlin.daemon.desired.NetworkReconciler} follows when it changes.
- */
+/** Feeds the configuration file into the node's {@linkplain io.dunlin.node.reconcile.NetworkReconciler reconciler}, at startup and on each reload. */
 @NullMarked
 package io.dunlin.daemon.desired;
 

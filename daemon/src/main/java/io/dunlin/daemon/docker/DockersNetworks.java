@@ -1,11 +1,11 @@
 package io.dunlin.daemon.docker;
 
-import io.dunlin.daemon.desired.DesiredState;
-import io.dunlin.daemon.desired.NetworkReconciler;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.docker.Participation;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.reconcile.DesiredState;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.RejectedStateException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
@@ -16,12 +16,12 @@ final class DockersNetworks implements Participation {
     private static final String DOCKER = "Docker";
 
     private final NetworkReconciler networks;
-    private final io.dunlin.daemon.handlers.Participation participation;
+    private final io.dunlin.node.reconcile.Participation participation;
 
     /** Networks that the node takes part in for Docker alone. */
     private final Set<String> joined = ConcurrentHashMap.newKeySet();
 
-    DockersNetworks(NetworkReconciler networks, io.dunlin.daemon.handlers.Participation participation) {
+    DockersNetworks(NetworkReconciler networks, io.dunlin.node.reconcile.Participation participation) {
         this.networks = networks;
         this.participation = participation;
     }
@@ -35,7 +35,7 @@ final class DockersNetworks implements Participation {
         }
         try {
             var _ = networks.change(wanted -> joined(wanted, network));
-        } catch (BadInput e) {
+        } catch (RejectedStateException e) {
             networks.letGo(network.name(), DOCKER);
             joined.remove(network.name()); // a command may make it, and then it stays when Docker leaves it
             throw new IllegalStateException(DesiredState.toCommand(e).getMessage(), e);

@@ -5,6 +5,7 @@ import io.dunlin.daemon.api.EndpointJson;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.reconcile.Participation;
 import java.io.IOException;
 
 /** Attaches an endpoint, now or as soon as its workload is there. The answer is the endpoint as it is then. */

@@ -6,12 +6,12 @@ import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.api.ServiceJson;
 import io.dunlin.daemon.api.TaskChange;
-import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayService;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.reconcile.NetworkReconciler;
 import java.io.IOException;
 import java.util.List;
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.EndpointsReply;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
+import io.dunlin.node.reconcile.Participation;
 
 /** Detaches an endpoint, whoever asked for it. The answer is the endpoint as it was. */
 public record DetachEndpointRequest(KeptReplies replies, Participation participation) implements Request {

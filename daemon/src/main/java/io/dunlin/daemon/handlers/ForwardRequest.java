@@ -9,6 +9,7 @@ import io.dunlin.daemon.forward.ForwardingSpec;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.reconcile.Participation;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import java.io.IOException;
 import java.util.List;

@@ -3,13 +3,13 @@ package io.dunlin.daemon.handlers;
 import io.dunlin.daemon.api.EndpointsReply;
 import io.dunlin.daemon.api.NetworksReply;
 import io.dunlin.daemon.api.RequestFields;
-import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.Difference;
-import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.Difference;
+import io.dunlin.node.reconcile.NetworkReconciler;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -45,9 +45,9 @@ public record KeptReplies(NetworkReconciler kept) {
     }
 
     /** Endpoints that neither a file nor a command asked for, such as containers'. The node's own have no namespace, and are left out. */
-    private Stream<EndpointsReply.Endpoint> containers(NodePlan.Network network) {
+    private Stream<EndpointsReply.Endpoint> containers(DesiredNetwork network) {
         Set<String> wanted =
-                network.endpoints().stream().map(NodePlan.Endpoint::name).collect(Collectors.toSet());
+                network.endpoints().stream().map(DesiredNetwork.Endpoint::name).collect(Collectors.toSet());
         return kept.network(network.name()).stream()
                 .flatMap(there -> there.endpoints().stream())
                 .map(Endpoint::spec)
@@ -57,12 +57,12 @@ public record KeptReplies(NetworkReconciler kept) {
                 .map(spec -> EndpointsReply.Endpoint.ofDocker(network.name(), spec));
     }
 
-    private Stream<NodePlan.Network> wanted(@Nullable String name) {
+    private Stream<DesiredNetwork> wanted(@Nullable String name) {
         return kept.wanted().networks().stream()
                 .filter(network -> name == null || network.name().equals(name));
     }
 
-    private EndpointsReply.Endpoint endpoint(String network, NodePlan.Endpoint wanted) {
+    private EndpointsReply.Endpoint endpoint(String network, DesiredNetwork.Endpoint wanted) {
         var item = new Difference.Item(Difference.Kind.ENDPOINT, network, wanted.name());
         EndpointSpec spec = kept.network(network).stream()
                 .map(OverlayNetwork::endpoints)
@@ -82,7 +82,7 @@ public record KeptReplies(NetworkReconciler kept) {
             return name;
         }
         List<String> all =
-                kept.wanted().networks().stream().map(NodePlan.Network::name).toList();
+                kept.wanted().networks().stream().map(DesiredNetwork::name).toList();
         if (all.size() != 1) {
             throw new BadInput(
                     all.isEmpty()

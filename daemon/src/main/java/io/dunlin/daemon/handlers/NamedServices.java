@@ -3,11 +3,11 @@ package io.dunlin.daemon.handlers;
 import io.dunlin.daemon.api.PortsHere;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.api.ServicesReply;
-import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.ServiceStatus;
+import io.dunlin.node.reconcile.NetworkReconciler;
 import java.util.List;
 
 /** Finds what requests name: the networks of a node and their services. */

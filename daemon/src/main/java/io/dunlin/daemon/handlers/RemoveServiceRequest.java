@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
 import io.dunlin.daemon.api.ServicesReply;
-import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayService;
+import io.dunlin.node.reconcile.NetworkReconciler;
 
 /** Has the node tell of a service no more. The answer is the service as it was. */
 record RemoveServiceRequest(NamedServices services, NetworkReconciler kept) implements Request {

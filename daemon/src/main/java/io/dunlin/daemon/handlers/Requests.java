@@ -4,6 +4,7 @@ import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.StatusReply;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.Participation;
 import java.util.List;
 
 /** All that a running node can be asked. A new request is one more class, and one more line here. */

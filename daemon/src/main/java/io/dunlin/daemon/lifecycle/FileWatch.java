@@ -41,7 +41,7 @@ public final class FileWatch implements AutoCloseable {
         followLink();
     }
 
-    /** @param onChange is run on a thread of its own, once at a time */
+    /** Starts watching. The callback runs on the watcher's own thread, so calls never overlap. */
     public void start(Runnable onChange) {
         this.onChange = onChange;
         thread.start();

@@ -4,13 +4,13 @@ import io.dunlin.daemon.api.ControlDesk;
 import io.dunlin.daemon.api.ReloadReply;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
-import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.handlers.Requests;
 import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.daemon.swarm.SwarmRequests;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.upkeep.Upkeep;
 import io.dunlin.swarm.overlay.Troubles;
 import java.io.IOException;
@@ -40,7 +40,7 @@ public final class RunningNode implements AutoCloseable {
     private RunningNode(OverlayNode node, NodePlan plan, Supplier<NodePlan> file, Consumer<String> steps) {
         this.node = node;
         this.steps = steps;
-        this.reload = new FileReload(file, new NetworkReconciler(node, plan, upkeep, steps));
+        this.reload = FileReload.of(node, plan, file, upkeep, steps);
         parts.push(plan.associations()::wipe);
         parts.push(node::close);
         parts.push(upkeep::close);
@@ -95,7 +95,7 @@ public final class RunningNode implements AutoCloseable {
             } catch (IOException | RuntimeException second) {
                 e.addSuppressed(second);
             }
-            throw e;
+            throw e instanceof RejectedStateException rejected ? badInput(rejected) : e;
         }
     }
 
@@ -150,7 +150,11 @@ public final class RunningNode implements AutoCloseable {
      * @throws BadInput if something can never be up: an address that does not fit, a missing privilege
      */
     public boolean awaitReady() throws InterruptedException {
-        upkeep.awaitSettled();
+        try {
+            upkeep.awaitSettled();
+        } catch (RejectedStateException e) {
+            throw badInput(e);
+        }
         new Readiness(() -> isClosed ? List.of() : node.waitsFor(), System::nanoTime, Thread::sleep)
                 .await("node " + node.name(), steps);
         if (!isClosed) {
@@ -176,8 +180,13 @@ public final class RunningNode implements AutoCloseable {
 
     /** What a file says, and what commands have made here. */
     NodePlan withCommands(NodePlan file) {
-        return file.networks(
-                reload.networks().wanted().withoutSwarm().reload(file).networks());
+        return file.networks(reload.rules()
+                .reload(reload.networks().wanted().withoutSwarm(), file)
+                .networks());
+    }
+
+    private static BadInput badInput(RejectedStateException cause) {
+        return new BadInput(String.valueOf(cause.getMessage()), cause);
     }
 
     private interface Step<T> {

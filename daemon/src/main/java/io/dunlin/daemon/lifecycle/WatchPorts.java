@@ -34,7 +34,11 @@ public final class WatchPorts implements AutoCloseable {
         this.ui = ui;
     }
 
-    /** @throws io.dunlin.daemon.errors.BadInput if the host does not have an address, or a port is taken */
+    /**
+     * Opens the configured ports.
+     *
+     * @throws io.dunlin.daemon.errors.BadInput if the host does not have an address, or a port is in use
+     */
     public synchronized void open(ControlDesk desk, Consumer<String> steps) throws IOException {
         if (metrics.isPresent()) {
             open.push(MetricsSite.serve(metrics.get(), desk));

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.swarm;
 
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.swarm.overlay.OfferedService;
+import io.dunlin.node.reconcile.OfferedService;
+import io.dunlin.node.reconcile.RejectedStateException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -28,7 +28,7 @@ final class AcceptedServices {
 
     private record Key(String network, String service) {}
 
-    /** @param node applies all services, keyed by network, or throws {@link BadInput} and changes nothing */
+    /** @param node applies all services, keyed by network, or throws {@link RejectedStateException} and changes nothing */
     AcceptedServices(Consumer<Map<String, List<OfferedService>>> node) {
         this.node = node;
     }
@@ -43,7 +43,7 @@ final class AcceptedServices {
         var reasons = new LinkedHashMap<Key, String>();
         try {
             apply(wanted);
-        } catch (BadInput _) { // the bisection meets the same refusal, and knows whose it is
+        } catch (RejectedStateException _) { // the bisection meets the same refusal, and knows whose it is
             var remaining = new LinkedHashMap<>(applied);
             remaining.keySet().retainAll(wanted.keySet());
             apply(remaining);
@@ -67,7 +67,7 @@ final class AcceptedServices {
         keys.forEach(key -> next.put(key, wanted.get(key)));
         try {
             apply(next);
-        } catch (BadInput e) {
+        } catch (RejectedStateException e) {
             if (keys.size() > 1) {
                 bisect(keys.subList(0, keys.size() / 2), wanted, reasons);
                 bisect(keys.subList(keys.size() / 2, keys.size()), wanted, reasons);

@@ -2,10 +2,10 @@ package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.NetworkReconciler;
-import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

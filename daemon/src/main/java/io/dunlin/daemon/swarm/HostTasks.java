@@ -2,9 +2,9 @@ package io.dunlin.daemon.swarm;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
-import io.dunlin.daemon.desired.NetworkReconciler;
-import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
 import io.dunlin.runners.programs.Programs;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.tasks.HostRoom;

@@ -1,8 +1,8 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.NetworkReconciler;
-import io.dunlin.daemon.handlers.Participation;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
 import java.io.IOException;
 import java.util.function.Consumer;
 

@@ -1,9 +1,9 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.NetworkReconciler;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.RejectedStateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +24,7 @@ final class LateNetworks implements AutoCloseable {
      * @param lines gets one for each that waits, and for each that comes, for people
      */
     LateNetworks(
-            List<NodePlan.Network> missing,
+            List<DesiredNetwork> missing,
             NetworkReconciler networks,
             OfferedServices services,
             Predicate<String> isThere,
@@ -53,11 +53,11 @@ final class LateNetworks implements AutoCloseable {
     }
 
     private static boolean isUp(
-            NodePlan.Network network, NetworkReconciler networks, OfferedServices services, Consumer<String> lines) {
+            DesiredNetwork network, NetworkReconciler networks, OfferedServices services, Consumer<String> lines) {
         try {
             var _ = networks.change(wanted -> services.complete(wanted.with(network)));
             return true;
-        } catch (BadInput e) {
+        } catch (RejectedStateException e) {
             lines.accept("network " + network.name() + " waits: " + e.getMessage());
             return false;
         }

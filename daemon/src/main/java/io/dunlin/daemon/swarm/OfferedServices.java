@@ -1,8 +1,8 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.cluster.manager.Membership;
-import io.dunlin.daemon.desired.DesiredState;
-import io.dunlin.daemon.desired.NetworkReconciler;
+import io.dunlin.node.reconcile.DesiredState;
+import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.overlay.SwarmServices;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,10 +1,10 @@
 package io.dunlin.daemon.swarm;
 
-import io.dunlin.daemon.desired.DesiredState;
-import io.dunlin.daemon.desired.NetworkReconciler;
-import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.reconcile.DesiredState;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
+import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.swarm.tasks.TaskNetworks;
 import java.io.IOException;
 import java.util.HashMap;
@@ -38,7 +38,7 @@ final class TasksNetworks implements TaskNetworks {
         if (networks.network(network).isEmpty()) {
             try {
                 var _ = networks.change(wanted -> participation.joined(wanted, network));
-            } catch (BadInput e) {
+            } catch (RejectedStateException e) {
                 throw new IOException(DesiredState.toCommand(e).getMessage(), e);
             }
         }

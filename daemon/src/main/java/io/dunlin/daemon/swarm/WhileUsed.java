@@ -1,8 +1,8 @@
 package io.dunlin.daemon.swarm;
 
-import io.dunlin.daemon.desired.DesiredState;
-import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.reconcile.DesiredState;
+import io.dunlin.node.reconcile.Participation;
 
 /** Has a node take part in a network of its swarm for as long as it has endpoints there. */
 record WhileUsed(OfferedServices services) implements Participation {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
-import io.dunlin.daemon.desired.NetworkReconciler;
 import io.dunlin.daemon.handlers.Requests;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
@@ -55,7 +54,7 @@ public class NodeUnderControl {
                 .socket(NodeConfig.SocketKind.PORTABLE);
         node = OverlayNode.start(config);
         file = plan(config);
-        var reload = new FileReload(() -> file, new NetworkReconciler(node, file, upkeep, _ -> {}));
+        var reload = FileReload.of(node, file, () -> file, upkeep, _ -> {});
         server = ControlServer.start(Requests.of(node, reload, false), path);
     }
 
@@ -74,8 +73,8 @@ public class NodeUnderControl {
     /** All requests, to a node whose file says nothing of networks. */
     public static List<Request> requests(OverlayNode node, boolean mayReveal) {
         NodePlan plan = plan(node.config());
-        var networks = new NetworkReconciler(node, plan, new Upkeep(), _ -> {});
-        return Requests.of(node, new FileReload(() -> plan, networks), mayReveal);
+
+        return Requests.of(node, FileReload.of(node, plan, () -> plan, new Upkeep(), _ -> {}), mayReveal);
     }
 
     @AfterEach

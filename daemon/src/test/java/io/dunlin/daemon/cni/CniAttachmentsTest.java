@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.dunlin.daemon.api.NodeUnderControl;
-import io.dunlin.daemon.desired.NetworkReconciler;
+import io.dunlin.daemon.desired.PlanRules;
 import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.handlers.Participation;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ class CniAttachmentsTest extends NodeUnderControl {
 
     @BeforeEach
     void keep() {
-        networks = new NetworkReconciler(node, file, upkeep, lines::add);
+        networks = new NetworkReconciler(node, new PlanRules(file).initialState(), upkeep, lines::add);
     }
 
     private CniAttachment attachment(Path namespace) {

@@ -5,20 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.vxlan.wire.IpAddress;
 import org.junit.jupiter.api.Test;
 
 class GatewayReaderTest {
     private static final String BEGINNING = "node: host1\ndataPath: {address: 192.168.39.1}\n";
 
-    private static NodePlan.Network network(String text) {
+    private static DesiredNetwork network(String text) {
         return NodeFile.parse("node.yaml", BEGINNING + "networks: [{name: backend, " + text + "}]")
                 .networks()
                 .getFirst();
     }
 
     private static EndpointOptions options(String ofNetwork, String ofEndpoint) {
-        NodePlan.Network network = network(ofNetwork + "endpoints: [{name: web.1, pid: 1234" + ofEndpoint + "}]");
+        DesiredNetwork network = network(ofNetwork + "endpoints: [{name: web.1, pid: 1234" + ofEndpoint + "}]");
         return network.options(network.endpoints().getFirst());
     }
 

@@ -10,6 +10,7 @@ import io.dunlin.lb.Strategy;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.reconcile.DesiredNetwork;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,8 +102,8 @@ class ServicesReaderTest {
                 .networks()
                 .getFirst();
         assertThat(network.ports())
-                .extracting(NodePlan.Port::spec)
-                .containsExactly(new NodePlan.Publication("web", PublishedPort.tcp(8088, 80)));
+                .extracting(DesiredNetwork.Port::spec)
+                .containsExactly(new DesiredNetwork.Publication("web", PublishedPort.tcp(8088, 80)));
         assertThatThrownBy(() ->
                         NodeFile.parse("node.yaml", withService("{name: web, ports: [80:8080], publish: [8088:8080]}")))
                 .hasMessage(

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.desired.Difference.Item;
-import io.dunlin.daemon.desired.Difference.Kind;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.swarm.overlay.OfferedService;
+import io.dunlin.node.reconcile.DesiredState;
+import io.dunlin.node.reconcile.Difference;
+import io.dunlin.node.reconcile.Difference.Item;
+import io.dunlin.node.reconcile.Difference.Kind;
+import io.dunlin.node.reconcile.OfferedService;
+import io.dunlin.node.reconcile.RejectedStateException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -34,6 +37,8 @@ class WantedTest {
     private static final Item BACKEND = new Item(Kind.NETWORK, "backend", "backend");
     private static final Item FRONT = new Item(Kind.NETWORK, "front", "front");
 
+    private static final PlanRules RULES = new PlanRules(file(TWO_NETWORKS));
+
     private static NodePlan file(String networks) {
         return NodeFile.parse("node.yaml", "node: host1\ndataPath: {address: 192.168.39.1}\n" + networks);
     }
@@ -44,10 +49,10 @@ class WantedTest {
 
     private static Difference reloaded(DesiredState before, String networks) {
         return Difference.between(
-                before.networks(), before.reload(file(networks)).networks());
+                before.networks(), RULES.reload(before, file(networks)).networks());
     }
 
-    private final DesiredState wanted = new DesiredState(file(TWO_NETWORKS));
+    private final DesiredState wanted = RULES.initialState();
 
     @Test
     void aFileWrittenOtherwiseThatSaysTheSameChangesNothing() {
@@ -112,7 +117,8 @@ class WantedTest {
         DesiredState withCommand = wanted.attach("backend", db);
         String inFile = TWO_NETWORKS.replace("endpoints:\n", "endpoints:\n      - {name: db, device: d}\n");
         assertThat(reloaded(withCommand, inFile).isNothing()).isTrue();
-        assertThat(reloaded(withCommand.reload(file(inFile)), TWO_NETWORKS).removed())
+        assertThat(reloaded(RULES.reload(withCommand, file(inFile)), TWO_NETWORKS)
+                        .removed())
                 .containsExactly(endpoint("db"));
     }
 
@@ -128,7 +134,7 @@ class WantedTest {
         String published = TWO_NETWORKS.replace("{name: web}", "{name: web, publish: [\"8088:80\"]}");
         var port = new Item(Kind.PORT, "backend", "8088/tcp");
         assertThat(reloaded(wanted, published).added()).containsExactly(port);
-        DesiredState before = wanted.reload(file(published));
+        DesiredState before = RULES.reload(wanted, file(published));
         assertThat(reloaded(before, published.replace("8088:80", "8088:81")).changed())
                 .containsExactly(port);
         assertThat(Difference.between(
@@ -177,7 +183,7 @@ class WantedTest {
     @Test
     void aPortOfTheSwarmTakesThePlaceOfTheFiles() {
         DesiredState before =
-                wanted.reload(file(TWO_NETWORKS.replace("{name: web}", "{name: web, publish: [\"8080:80\"]}")));
+                RULES.reload(wanted, file(TWO_NETWORKS.replace("{name: web}", "{name: web, publish: [\"8080:80\"]}")));
         DesiredState after = before.ofSwarm(swarm("api", PublishedPort.tcp(8080, 80)));
         assertThat(after.published("backend", "web")).isEmpty();
         assertThat(after.published("ops", "api")).containsExactly(PublishedPort.tcp(8080, 80));
@@ -211,8 +217,8 @@ class WantedTest {
     void aFileThatDoesNotGoWithWhatCommandsMadeIsRefused() {
         DesiredState withCommand =
                 wanted.attach("backend", EndpointSpec.named("db").device("d").address("10.1.0.200"));
-        refuses(
-                () -> withCommand.reload(file(TWO_NETWORKS.replace("10.1.0.0/24", "10.1.0.0/25"))),
+        refusesFile(
+                () -> RULES.reload(withCommand, file(TWO_NETWORKS.replace("10.1.0.0/24", "10.1.0.0/25"))),
                 "made by a command: address 10.1.0.200 is outside the subnets [10.1.0.0/25] of network \"backend\""
                         + " (overlay-node endpoint detach, network rm and service rm take away what commands made)");
     }
@@ -220,8 +226,8 @@ class WantedTest {
     @Test
     void anotherNodesFileIsRefused() {
         var other = NodeFile.parse("node.yaml", "node: host2\ndataPath: {address: 192.168.39.1}\n");
-        refuses(
-                () -> wanted.reload(other),
+        refusesFile(
+                () -> RULES.reload(wanted, other),
                 "node.yaml:1: node \"host2\" is another one than \"host1\", which runs: give that name back, or stop the"
                         + " node and start it anew");
     }
@@ -233,11 +239,15 @@ class WantedTest {
                 node: host1
                 gossip: {join: [192.168.39.2, 192.168.39.3]}
                 """);
-        assertThat(wanted.needsRestart(file)).isEqualTo(List.of("dataPath.mtu", "gossip.join"));
-        assertThat(new DesiredState(file).needsRestart(file)).isEmpty();
+        assertThat(RULES.needsRestart(file)).isEqualTo(List.of("dataPath.mtu", "gossip.join"));
+        assertThat(new PlanRules(file).needsRestart(file)).isEmpty();
     }
 
     private static void refuses(Runnable step, String message) {
+        assertThatThrownBy(step::run).isInstanceOf(RejectedStateException.class).hasMessage(message);
+    }
+
+    private static void refusesFile(Runnable step, String message) {
         assertThatThrownBy(step::run).isInstanceOf(BadInput.class).hasMessage(message);
     }
 }

@@ -7,12 +7,13 @@ import io.dunlin.daemon.api.ControlClient;
 import io.dunlin.daemon.api.EndpointsReply;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.ReloadReply;
-import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.Origin;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
@@ -41,16 +42,16 @@ class WantedRequestsTest extends NodeUnderControl {
 
     private ReloadReply reload(NetworkSpec network, List<EndpointSpec> endpoints, ServiceSpec... services)
             throws IOException {
-        file = file.networks(List.of(new NodePlan.Network(
-                "node.yaml:3: ",
+        file = file.networks(List.of(new DesiredNetwork(
+                Origin.file("node.yaml:3: "),
                 network,
                 false,
                 endpoints.stream()
-                        .map(each -> new NodePlan.Endpoint("node.yaml:4: ", each))
+                        .map(each -> new DesiredNetwork.Endpoint(Origin.file("node.yaml:4: "), each))
                         .toList(),
                 List.of(),
                 List.of(services).stream()
-                        .map(each -> new NodePlan.Service("node.yaml:5: ", each))
+                        .map(each -> new DesiredNetwork.Service(Origin.file("node.yaml:5: "), each))
                         .toList(),
                 List.of())));
         return ask(client -> client.reload(false, () -> {}));

@@ -3,10 +3,10 @@ package io.dunlin.daemon.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.swarm.overlay.OfferedService;
+import io.dunlin.node.reconcile.OfferedService;
+import io.dunlin.node.reconcile.RejectedStateException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class AcceptedServicesTest {
         if (all.values().stream()
                 .flatMap(List::stream)
                 .anyMatch(each -> each.published().getFirst().published() == BAD_PORT)) {
-            throw new BadInput("it does not fit");
+            throw new RejectedStateException("it does not fit");
         }
         onNode = all;
     });

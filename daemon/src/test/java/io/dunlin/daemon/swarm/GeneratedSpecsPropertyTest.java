@@ -18,7 +18,7 @@ import io.dunlin.daemon.api.PortsHere;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.ServicesReply;
 import io.dunlin.daemon.config.NodeFile;
-import io.dunlin.daemon.desired.DesiredState;
+import io.dunlin.daemon.desired.PlanRules;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
@@ -198,7 +198,8 @@ class GeneratedSpecsPropertyTest {
     }
 
     private void assertNodesCanApplyEverything() throws IOException {
-        var empty = new DesiredState(NodeFile.parse("node.yaml", "{node: n, dataPath: {address: 192.0.2.1}}"));
+        var empty =
+                new PlanRules(NodeFile.parse("node.yaml", "{node: n, dataPath: {address: 192.0.2.1}}")).initialState();
         var _ = empty.ofSwarm(worker.services.now());
         for (SwarmNetwork network : swarm.networks()) {
             if (!network.name().equals("backend") && network.underlayMtu() <= worker.node.underlayMtu()) {

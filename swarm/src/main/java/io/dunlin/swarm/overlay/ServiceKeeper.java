@@ -4,6 +4,7 @@ import io.dunlin.node.NetworkUpkeep;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.reconcile.OfferedService;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -6,6 +6,7 @@ import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.node.reconcile.OfferedService;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
-package io.dunlin.daemon.desired;
+package io.dunlin.node.reconcile;
 
-import io.dunlin.daemon.config.NodePlan;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -39,22 +38,22 @@ public record Difference(List<Item> removed, List<Item> added, List<Item> change
      * @param network the network it is in; of a network its own name
      */
     public record Item(Kind kind, String network, String name) {
-        static Item of(NodePlan.Network network) {
+        static Item of(DesiredNetwork network) {
             return new Item(Kind.NETWORK, network.name(), network.name());
         }
 
-        static Item of(String network, NodePlan.Part part) {
+        static Item of(String network, DesiredNetwork.Part part) {
             Kind kind = switch (part) {
-                case NodePlan.Endpoint _ -> Kind.ENDPOINT;
-                case NodePlan.Remote _ -> Kind.REMOTE;
-                case NodePlan.Service _ -> Kind.SERVICE;
-                case NodePlan.Port _ -> Kind.PORT;
+                case DesiredNetwork.Endpoint _ -> Kind.ENDPOINT;
+                case DesiredNetwork.Remote _ -> Kind.REMOTE;
+                case DesiredNetwork.Service _ -> Kind.SERVICE;
+                case DesiredNetwork.Port _ -> Kind.PORT;
             };
             return new Item(kind, network, part.name());
         }
     }
 
-    static Difference between(List<NodePlan.Network> before, List<NodePlan.Network> after) {
+    public static Difference between(List<DesiredNetwork> before, List<DesiredNetwork> after) {
         Map<Item, Object> old = items(before);
         Map<Item, Object> now = items(after);
         Set<String> changedNetworks = now.keySet().stream()
@@ -77,9 +76,9 @@ public record Difference(List<Item> removed, List<Item> added, List<Item> change
         return new Difference(removed, added, changed);
     }
 
-    private static Map<Item, Object> items(List<NodePlan.Network> networks) {
+    private static Map<Item, Object> items(List<DesiredNetwork> networks) {
         var items = new LinkedHashMap<Item, Object>();
-        for (NodePlan.Network network : networks) {
+        for (DesiredNetwork network : networks) {
             items.put(Item.of(network), network.spec());
             network.parts().forEach(part -> items.put(Item.of(network.name(), part), network.settings(part)));
         }

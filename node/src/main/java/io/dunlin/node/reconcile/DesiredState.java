@@ -1,14 +1,9 @@
-package io.dunlin.daemon.desired;
+package io.dunlin.node.reconcile;
 
-import io.dunlin.daemon.config.DeadEnds;
-import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.config.PlanCheck;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.swarm.overlay.OfferedService;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,61 +17,60 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The networks that a running node is to have, with their endpoints and services, as its file and commands ask for them. Immutable: each method returns a
- * changed copy, which has passed the same checks as a file.
+ * The networks that a running node should have, with their endpoints, services and published ports. Immutable: each method returns a modified copy that
+ * has passed the rules.
  *
- * @param plan the node as it was started, and the networks that are wanted now
+ * @param node the name of the node, for error messages
  */
-public record DesiredState(NodePlan plan) {
-    /** Stands where the place in the file does, for what a command asked for. */
-    static final String BY_COMMAND = "made by a command: ";
+public record DesiredState(String node, List<DesiredNetwork> networks, Rules rules) {
+    /** Validates a state before it is applied. */
+    public interface Rules {
+        /** Accepts every state, for a node whose only source is the swarm: the managers have validated it. */
+        Rules NONE = new Rules() {};
 
-    public List<NodePlan.Network> networks() {
-        return plan.networks();
+        /** Throws {@link RejectedStateException} if the networks are inconsistent. */
+        default void check(List<DesiredNetwork> networks) {}
+
+        /** Returns a message for each item that is consistent but can never work. A command must not add such an item. */
+        default List<String> deadEnds(List<DesiredNetwork> networks) {
+            return List.of();
+        }
     }
 
-    /** Whether a command asked for it, and not the file. */
-    public static boolean isByCommand(String place) {
-        return place.equals(BY_COMMAND);
+    public DesiredState {
+        networks = List.copyOf(networks);
     }
 
-    public Optional<NodePlan.Network> network(String name) {
+    /** Returns a state with other networks, without validating it. */
+    DesiredState networks(List<DesiredNetwork> others) {
+        return new DesiredState(node, others, rules);
+    }
+
+    public Optional<DesiredNetwork> network(String name) {
         return networks().stream()
                 .filter(network -> network.name().equals(name))
                 .findFirst();
     }
 
     /**
-     * Wants what a file says now, and still what commands made. What both name is the file's from now on. A network that the file has no more stays for
-     * what commands made in it.
+     * Replaces the items of the configuration file, and keeps those of other sources. An item that both name belongs to the file afterwards. A network that
+     * the file omits stays if commands have created something in it.
      *
-     * @throws BadInput the file is another node's, or does not go with what commands made
+     * @throws RejectedStateException if the file conflicts with the remaining items
      */
-    public DesiredState reload(NodePlan file) {
-        String name = file.node().name();
-        if (!name.equals(plan.node().name())) {
-            throw new BadInput(file.place() + "node \"" + name + "\" is another one than \""
-                    + plan.node().name() + "\", which runs: give that name back, or stop the node and start it anew");
-        }
-        var before = new LinkedHashMap<String, NodePlan.Network>();
+    public DesiredState reload(List<DesiredNetwork> file) {
+        var before = new LinkedHashMap<String, DesiredNetwork>();
         networks().forEach(network -> before.put(network.name(), network));
-        var networks = new ArrayList<NodePlan.Network>();
-        for (NodePlan.Network network : file.networks()) {
-            NodePlan.Network was = before.remove(network.name());
+        var networks = new ArrayList<DesiredNetwork>();
+        for (DesiredNetwork network : file) {
+            DesiredNetwork was = before.remove(network.name());
             networks.add(was == null ? network : withCommands(network, was));
         }
         before.values().stream().flatMap(DesiredState::leftBehind).forEach(networks::add);
-        try {
-            return checked(networks);
-        } catch (BadInput e) {
-            throw new BadInput(
-                    e.getMessage()
-                            + " (overlay-node endpoint detach, network rm and service rm take away what commands made)",
-                    e);
-        }
+        return checked(networks);
     }
 
-    private static NodePlan.Network withCommands(NodePlan.Network inFile, NodePlan.Network before) {
+    private static DesiredNetwork withCommands(DesiredNetwork inFile, DesiredNetwork before) {
         Set<String> attached = Stream.concat(inFile.endpoints().stream(), inFile.remotes().stream())
                 .map(DesiredState::folded)
                 .collect(Collectors.toSet());
@@ -95,10 +89,10 @@ public record DesiredState(NodePlan plan) {
     }
 
     /** Keeps what commands made in a network that the file does not have; nothing if they made nothing. */
-    private static Stream<NodePlan.Network> leftBehind(NodePlan.Network before) {
-        boolean isOfSwarm = before.place().equals(OfSwarm.PLACE);
-        var network = new NodePlan.Network(
-                isOfSwarm ? before.place() : BY_COMMAND,
+    private static Stream<DesiredNetwork> leftBehind(DesiredNetwork before) {
+        boolean isOfSwarm = before.origin().equals(Origin.SWARM);
+        var network = new DesiredNetwork(
+                isOfSwarm ? before.origin() : Origin.COMMAND,
                 before.spec(),
                 before.hasGateway(),
                 byCommand(before.endpoints()).toList(),
@@ -106,15 +100,14 @@ public record DesiredState(NodePlan plan) {
                 byCommand(before.services()).toList(),
                 byCommand(before.ports()).toList());
         boolean isWanted = isOfSwarm
-                || isByCommand(before.place())
+                || before.origin().equals(Origin.COMMAND)
                 || !network.endpoints().isEmpty()
                 || !network.services().isEmpty();
         return isWanted ? Stream.of(network) : Stream.empty();
     }
 
-    private static <T extends NodePlan.Part> Stream<T> byCommand(List<T> parts) {
-        return parts.stream()
-                .filter(part -> isByCommand(part.place()) || part.place().equals(OfSwarm.PLACE));
+    private static <T extends DesiredNetwork.Part> Stream<T> byCommand(List<T> parts) {
+        return parts.stream().filter(part -> part.origin().source() != Origin.Source.FILE);
     }
 
     private static <T> List<T> joined(List<T> first, Stream<T> second) {
@@ -122,24 +115,14 @@ public record DesiredState(NodePlan plan) {
     }
 
     /** Names are unique without regard to case. */
-    private static String folded(NodePlan.Part part) {
+    private static String folded(DesiredNetwork.Part part) {
         return part.name().toLowerCase(Locale.ROOT);
-    }
-
-    /** What the file has changed that only a restart brings, by its keys. */
-    public List<String> needsRestart(NodePlan file) {
-        Map<String, String> now = plan.settings();
-        return Stream.concat(now.keySet().stream(), file.settings().keySet().stream())
-                .distinct()
-                .filter(key -> !now.getOrDefault(key, "").equals(file.settings().getOrDefault(key, "")))
-                .sorted()
-                .toList();
     }
 
     /**
      * Wants a further network.
      *
-     * @throws BadInput it cannot be made beside what there is
+     * @throws RejectedStateException it cannot be made beside what there is
      */
     public DesiredState create(NetworkSpec network) {
         return create(network, false);
@@ -148,19 +131,20 @@ public record DesiredState(NodePlan plan) {
     /**
      * The same.
      *
-     * @param hasGateway as of {@link NodePlan.Network}
+     * @param hasGateway as of {@link DesiredNetwork}
      */
     public DesiredState create(NetworkSpec network, boolean hasGateway) {
-        var created = new NodePlan.Network(BY_COMMAND, network, hasGateway, List.of(), List.of(), List.of(), List.of());
+        var created =
+                new DesiredNetwork(Origin.COMMAND, network, hasGateway, List.of(), List.of(), List.of(), List.of());
         return asked(joined(networks(), Stream.of(created)));
     }
 
     /**
      * Wants a further network, with all that a file has in it.
      *
-     * @throws BadInput it does not go with what there is
+     * @throws RejectedStateException it does not go with what there is
      */
-    public DesiredState with(NodePlan.Network network) {
+    public DesiredState with(DesiredNetwork network) {
         return checked(joined(networks(), Stream.of(network)));
     }
 
@@ -179,20 +163,20 @@ public record DesiredState(NodePlan plan) {
     }
 
     /** Returns the same with a network that stays also without ports of the swarm. */
-    DesiredState staying(String network) {
-        return new DesiredState(plan.networks(changed(network, there -> there.place(BY_COMMAND))));
+    public DesiredState staying(String network) {
+        return networks(changed(network, there -> there.origin(Origin.COMMAND)));
     }
 
     /**
      * Wants a network no more.
      *
-     * @throws BadInput there is no such network, or it has endpoints
+     * @throws RejectedStateException there is no such network, or it has endpoints
      */
     public DesiredState remove(String network) {
-        NodePlan.Network there = require(network);
+        DesiredNetwork there = require(network);
         if (!there.endpoints().isEmpty()) {
-            throw new BadInput("network \"" + network + "\" has endpoints here: "
-                    + there.endpoints().stream().map(NodePlan.Part::name).collect(Collectors.joining(", "))
+            throw new RejectedStateException("network \"" + network + "\" has endpoints here: "
+                    + there.endpoints().stream().map(DesiredNetwork.Part::name).collect(Collectors.joining(", "))
                     + " (overlay-node endpoint detach takes them away)");
         }
         return checked(
@@ -202,20 +186,21 @@ public record DesiredState(NodePlan plan) {
     /** Wants a network no more that a command asked for and that has no endpoint, unless its swarm publishes services there. */
     public DesiredState release(String network) {
         boolean isUsed = network(network)
-                .filter(there -> isByCommand(there.place()) && there.endpoints().isEmpty())
+                .filter(there -> there.origin().equals(Origin.COMMAND)
+                        && there.endpoints().isEmpty())
                 .isEmpty();
         if (isUsed) {
             return this;
         }
         return require(network).ports().isEmpty()
                 ? remove(network)
-                : checked(changed(network, there -> there.place(OfSwarm.PLACE)));
+                : checked(changed(network, there -> there.origin(Origin.SWARM)));
     }
 
     /**
      * Wants a further endpoint.
      *
-     * @throws BadInput there is no such network, or the endpoint does not fit into it
+     * @throws RejectedStateException there is no such network, or the endpoint does not fit into it
      */
     public DesiredState attach(String network, EndpointSpec endpoint) {
         return attach(network, endpoint, null);
@@ -224,17 +209,17 @@ public record DesiredState(NodePlan plan) {
     /**
      * The same.
      *
-     * @param gateway as of {@link NodePlan.Endpoint}
+     * @param gateway as of {@link DesiredNetwork.Endpoint}
      */
     public DesiredState attach(String network, EndpointSpec endpoint, @Nullable Boolean gateway) {
-        var attached = new NodePlan.Endpoint(BY_COMMAND, endpoint, gateway);
+        var attached = new DesiredNetwork.Endpoint(Origin.COMMAND, endpoint, gateway);
         return asked(changed(network, there -> there.endpoints(joined(there.endpoints(), Stream.of(attached)))));
     }
 
     /**
      * Wants an endpoint no more.
      *
-     * @throws BadInput there is no such endpoint
+     * @throws RejectedStateException there is no such endpoint
      */
     public DesiredState detach(String network, String endpoint) {
         return checked(
@@ -245,23 +230,24 @@ public record DesiredState(NodePlan plan) {
      * Wants a further service.
      *
      * @param published the host's ports that lead to it
-     * @throws BadInput there is no such network, or the service does not fit into it
+     * @throws RejectedStateException there is no such network, or the service does not fit into it
      */
     public DesiredState offer(String network, ServiceSpec service, List<PublishedPort> published) {
         return asked(changed(
                 network,
-                there -> there.services(joined(there.services(), Stream.of(new NodePlan.Service(BY_COMMAND, service))))
+                there -> there.services(joined(
+                                there.services(), Stream.of(new DesiredNetwork.Service(Origin.COMMAND, service))))
                         .ports(joined(there.ports(), ports(service.name(), published)))));
     }
 
-    private static Stream<NodePlan.Port> ports(String service, List<PublishedPort> published) {
-        return published.stream().map(port -> new NodePlan.Port(BY_COMMAND, service, port));
+    private static Stream<DesiredNetwork.Port> ports(String service, List<PublishedPort> published) {
+        return published.stream().map(port -> new DesiredNetwork.Port(Origin.COMMAND, service, port));
     }
 
     /**
      * Wants these ports of the host to lead to a service, and no others.
      *
-     * @throws BadInput there is no such network, or a port is another service's
+     * @throws RejectedStateException there is no such network, or a port is another service's
      */
     public DesiredState publish(String network, String service, List<PublishedPort> published) {
         return asked(changed(
@@ -278,7 +264,7 @@ public record DesiredState(NodePlan plan) {
                 .toList();
     }
 
-    private static NodePlan.Network withoutPorts(NodePlan.Network network, String service) {
+    private static DesiredNetwork withoutPorts(DesiredNetwork network, String service) {
         return network.ports(network.ports().stream()
                 .filter(port -> !port.spec().service().equalsIgnoreCase(service))
                 .toList());
@@ -294,7 +280,7 @@ public record DesiredState(NodePlan plan) {
     /**
      * Wants a service no more.
      *
-     * @throws BadInput there is no such service
+     * @throws RejectedStateException there is no such service
      */
     public DesiredState withdraw(String network, String service) {
         return checked(changed(
@@ -303,55 +289,59 @@ public record DesiredState(NodePlan plan) {
                         withoutPorts(there, service).services(without(service, there.services(), "service", network))));
     }
 
-    private static <T extends NodePlan.Part> List<T> without(String name, List<T> parts, String kind, String network) {
+    private static <T extends DesiredNetwork.Part> List<T> without(
+            String name, List<T> parts, String kind, String network) {
         List<T> left = parts.stream()
                 .filter(part -> !part.name().equalsIgnoreCase(name))
                 .toList();
         if (left.size() == parts.size()) {
-            throw new BadInput("network \"" + network + "\" has no " + kind + " \"" + name + "\" on this node: it has "
-                    + parts.stream().map(NodePlan.Part::name).toList());
+            throw new RejectedStateException(
+                    "network \"" + network + "\" has no " + kind + " \"" + name + "\" on this node: it has "
+                            + parts.stream().map(DesiredNetwork.Part::name).toList());
         }
         return left;
     }
 
-    private List<NodePlan.Network> changed(String name, UnaryOperator<NodePlan.Network> change) {
+    private List<DesiredNetwork> changed(String name, UnaryOperator<DesiredNetwork> change) {
         require(name);
         return networks().stream()
                 .map(each -> each.name().equals(name) ? change.apply(each) : each)
                 .toList();
     }
 
-    private NodePlan.Network require(String name) {
+    private DesiredNetwork require(String name) {
         return network(name)
-                .orElseThrow(() -> new BadInput("node \"" + plan.node().name() + "\" is not part of network \"" + name
+                .orElseThrow(() -> new RejectedStateException("node \"" + node + "\" is not part of network \"" + name
                         + "\": it is of "
-                        + networks().stream().map(NodePlan.Network::name).toList()));
+                        + networks().stream().map(DesiredNetwork::name).toList()));
     }
 
     /** Checks a change that a command asks for. A refusal does not tell the person who typed the command that it was one. */
-    private DesiredState asked(List<NodePlan.Network> networks) {
+    private DesiredState asked(List<DesiredNetwork> networks) {
         try {
             DesiredState after = checked(networks);
-            var deadEnds = new ArrayList<>(DeadEnds.ofNetworks(after.plan()));
-            deadEnds.removeAll(DeadEnds.ofNetworks(plan)); // those of the file are not this command's fault
+            var deadEnds = new ArrayList<>(rules.deadEnds(after.networks()));
+            deadEnds.removeAll(rules.deadEnds(networks())); // those of the file are not this command's fault
             if (!deadEnds.isEmpty()) {
-                throw new BadInput(deadEnds.getFirst());
+                throw new RejectedStateException(deadEnds.getFirst());
             }
             return after;
-        } catch (BadInput e) {
+        } catch (RejectedStateException e) {
             throw toCommand(e);
         }
     }
 
     /** The same refusal for whoever gave the command, and knows that it is one. */
-    public static BadInput toCommand(BadInput refusal) {
+    public static RejectedStateException toCommand(RejectedStateException refusal) {
         String message = String.valueOf(refusal.getMessage());
-        return message.startsWith(BY_COMMAND) ? new BadInput(message.substring(BY_COMMAND.length()), refusal) : refusal;
+        String prefix = Origin.COMMAND.prefix();
+        return message.startsWith(prefix)
+                ? new RejectedStateException(message.substring(prefix.length()), refusal)
+                : refusal;
     }
 
-    private DesiredState checked(List<NodePlan.Network> networks) {
-        NodePlan changed = plan.networks(networks);
-        PlanCheck.check(changed);
-        return new DesiredState(changed);
+    private DesiredState checked(List<DesiredNetwork> networks) {
+        rules.check(networks);
+        return networks(networks);
     }
 }

@@ -1,7 +1,5 @@
-package io.dunlin.daemon.desired;
+package io.dunlin.node.reconcile;
 
-import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
@@ -22,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** A network that the node takes part in, and what is kept up in it. One thread at a time changes it. */
 final class KeptNetwork {
@@ -52,14 +52,14 @@ final class KeptNetwork {
      *
      * @param isNew which of those that are wanted it is about
      * @return how it goes, by thing
-     * @throws BadInput a remote does not fit; nothing is begun then
+     * @throws RejectedStateException a remote does not fit; nothing is begun then
      */
-    Map<Difference.Item, Upkeep.Progress> putUp(NodePlan.Network wanted, Predicate<Difference.Item> isNew) {
-        Predicate<NodePlan.Part> isMissing =
+    Map<Difference.Item, Upkeep.Progress> putUp(DesiredNetwork wanted, Predicate<Difference.Item> isNew) {
+        Predicate<DesiredNetwork.Part> isMissing =
                 part -> isNew.test(item(part)) && !kept.containsKey(item(part)) && !remotes.containsKey(item(part));
         learn(wanted.remotes().stream().filter(isMissing).toList()); // first: a workload's first packet finds its way
         var begun = new LinkedHashMap<Difference.Item, Upkeep.Progress>();
-        List<NodePlan.Endpoint> endpoints =
+        List<DesiredNetwork.Endpoint> endpoints =
                 wanted.endpoints().stream().filter(isMissing).toList();
         endpoints.forEach(
                 each -> network.reserve(each.spec())); // before a service asks for one; a workload may come much later
@@ -69,7 +69,7 @@ final class KeptNetwork {
         }
         for (var service : wanted.services()) {
             if (isMissing.test(service)) {
-                var one = new KeptService(service.name(), () -> offer(service), lines);
+                var one = new KeptService(service.name(), () -> offer(service, wanted.origin()), lines);
                 begun.put(item(service), keep(service, one, "service "));
             }
         }
@@ -82,21 +82,21 @@ final class KeptNetwork {
         return begun;
     }
 
-    private Difference.Item item(NodePlan.Part part) {
+    private Difference.Item item(DesiredNetwork.Part part) {
         return Difference.Item.of(network.spec().name(), part);
     }
 
-    private Upkeep.Progress keep(NodePlan.Part part, Kept one, String kind) {
+    private Upkeep.Progress keep(DesiredNetwork.Part part, Kept one, String kind) {
         kept.put(item(part), one);
         return upkeep.keep(one, kind + part.name());
     }
 
-    private void learn(List<NodePlan.Remote> some) {
+    private void learn(List<DesiredNetwork.Remote> some) {
         if (some.isEmpty()) {
             return;
         }
         try {
-            network.remotes(some.stream().map(NodePlan.Remote::spec).toList())
+            network.remotes(some.stream().map(DesiredNetwork.Remote::spec).toList())
                     .forEach(known -> remotes.put(
                             new Difference.Item(
                                     Difference.Kind.REMOTE,
@@ -108,9 +108,9 @@ final class KeptNetwork {
             String place = some.stream()
                     .filter(each -> message.contains("endpoint \"" + each.name() + "\""))
                     .findFirst()
-                    .map(NodePlan.Remote::place)
+                    .map(DesiredNetwork.Remote::place)
                     .orElse("");
-            throw new BadInput(place + message, e);
+            throw new RejectedStateException(place + message, e);
         }
         if (some.size() > NAMED) {
             long vteps =
@@ -124,17 +124,17 @@ final class KeptNetwork {
         }
     }
 
-    private Attachment.Undo attach(NodePlan.Endpoint described, EndpointOptions options) throws IOException {
+    private Attachment.Undo attach(DesiredNetwork.Endpoint described, EndpointOptions options) throws IOException {
         try {
             Endpoint attached = network.attach(described.spec(), options);
             lines.accept("endpoint " + described.name() + ": " + attached.spec().addresses() + " on "
                     + described.spec().device() + where(described.spec().place()));
             return new AttachedEndpoint(attached::suspend, attached::close, attached::refusal);
         } catch (IllegalArgumentException e) {
-            throw new BadInput(described.place() + e.getMessage(), e);
+            throw new RejectedStateException(described.place() + e.getMessage(), e);
         } catch (LinuxException e) {
             if (e.errno() == EPERM || e.errno() == EACCES) {
-                throw new BadInput(described.place() + e.getMessage(), e);
+                throw new RejectedStateException(described.place() + e.getMessage(), e);
             }
             network.reserve(described.spec());
             throw e;
@@ -153,9 +153,10 @@ final class KeptNetwork {
         };
     }
 
-    private Attachment.Undo offer(NodePlan.Service described) throws IOException {
+    private Attachment.Undo offer(DesiredNetwork.Service described, Origin ofNetwork) throws IOException {
         try {
-            var own = network.services().own(described.name()); // a command has made it just now
+            // A command may have just created the service. One that the application has created is not ours to close.
+            var own = network.services().own(described.name()).filter(_ -> !ofNetwork.equals(Origin.APPLICATION));
             var made = own.isPresent() ? own.get() : network.service(described.spec());
             lines.accept("service " + made.name() + ": "
                     + (made.vips().isEmpty()
@@ -163,12 +164,12 @@ final class KeptNetwork {
                             : made.vips().toString()));
             return made::close;
         } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new BadInput(described.place() + e.getMessage(), e);
+            throw new RejectedStateException(described.place() + e.getMessage(), e);
         }
     }
 
-    private Attachment.Undo open(NodePlan.Port described) throws IOException {
-        NodePlan.Publication spec = described.spec();
+    private Attachment.Undo open(DesiredNetwork.Port described) throws IOException {
+        DesiredNetwork.Publication spec = described.spec();
         try {
             var opened = new OpenedPort(network.ports().open(spec.service(), spec.port()));
             lines.accept("port " + described.name() + " leads to service " + spec.service() + " of network "
@@ -205,9 +206,25 @@ final class KeptNetwork {
         }
     }
 
+    /** Returns whether the network has endpoints other than the desired ones and the ingress endpoint of the desired ports. */
+    boolean hasUnknownEndpoints(DesiredNetwork wanted) {
+        Set<String> known =
+                wanted.endpoints().stream().map(DesiredNetwork.Endpoint::name).collect(Collectors.toSet());
+        long others = network.endpoints().stream()
+                .filter(each -> !known.contains(each.spec().name()))
+                .count();
+        boolean hasIngress = !wanted.ports().isEmpty() && !network.ports().all().isEmpty();
+        return others > (hasIngress ? 1 : 0);
+    }
+
+    /** Stops maintaining the endpoints, services and ports, and removes them. */
+    void removeAll() {
+        upkeep.drop(kept.values());
+    }
+
     /** Takes everything down, and leaves the network. */
     void close() {
-        upkeep.drop(kept.values());
+        removeAll();
         kept.keySet().stream()
                 .filter(item -> item.kind() == Difference.Kind.ENDPOINT)
                 .forEach(endpoint -> network.unreserve(endpoint.name())); // managers would keep their addresses

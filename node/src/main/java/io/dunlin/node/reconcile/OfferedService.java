@@ -1,4 +1,4 @@
-package io.dunlin.swarm.overlay;
+package io.dunlin.node.reconcile;
 
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;

@@ -1,4 +1,4 @@
-package io.dunlin.daemon.desired;
+package io.dunlin.node.reconcile;
 
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.upkeep.Attachment;

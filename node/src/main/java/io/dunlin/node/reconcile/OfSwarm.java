@@ -1,8 +1,6 @@
-package io.dunlin.daemon.desired;
+package io.dunlin.node.reconcile;
 
-import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.node.NetworkSpec;
-import io.dunlin.swarm.overlay.OfferedService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,35 +17,35 @@ import java.util.stream.Stream;
  * @param services by network
  */
 record OfSwarm(Map<String, List<OfferedService>> services) {
-    /** Stands where the place in the file does, for what the swarm has. */
-    static final String PLACE = "of the swarm: ";
 
-    List<NodePlan.Network> in(List<NodePlan.Network> wanted) {
+    List<DesiredNetwork> in(List<DesiredNetwork> wanted) {
         Set<String> taken = services.values().stream()
                 .flatMap(List::stream)
                 .flatMap(OfSwarm::ports)
-                .map(NodePlan.Port::name)
+                .map(DesiredNetwork.Port::name)
                 .collect(Collectors.toSet());
-        var all = new ArrayList<NodePlan.Network>();
-        for (NodePlan.Network network : wanted) {
+        var all = new ArrayList<DesiredNetwork>();
+        for (DesiredNetwork network : wanted) {
             List<OfferedService> offered = offered(network.name());
-            List<NodePlan.Port> ports = network.ports().stream()
-                    .filter(port -> !port.place().equals(PLACE) && !taken.contains(port.name()))
+            List<DesiredNetwork.Port> ports = network.ports().stream()
+                    .filter(port -> !port.origin().equals(Origin.SWARM) && !taken.contains(port.name()))
                     .toList();
-            NodePlan.Network now = network.services(merged(offered, network.services()))
+            DesiredNetwork now = network.services(merged(offered, network.services()))
                     .ports(joined(offered.stream().flatMap(OfSwarm::ports), ports));
-            boolean isForPorts = network.place().equals(PLACE) && now.ports().isEmpty();
+            boolean isForPorts =
+                    network.origin().equals(Origin.SWARM) && now.ports().isEmpty();
             if (!isForPorts) {
                 all.add(now);
             } else if (!network.endpoints().isEmpty()) {
-                all.add(now.place(DesiredState.BY_COMMAND)); // it stays for those
+                all.add(now.origin(Origin.COMMAND)); // it stays for those
             }
         }
         services.forEach((name, offered) -> {
             boolean isThere = wanted.stream().anyMatch(each -> each.name().equalsIgnoreCase(name));
-            List<NodePlan.Port> ports = offered.stream().flatMap(OfSwarm::ports).toList();
+            List<DesiredNetwork.Port> ports =
+                    offered.stream().flatMap(OfSwarm::ports).toList();
             if (!isThere && !ports.isEmpty()) {
-                all.add(NodePlan.Network.empty(PLACE, NetworkSpec.named(name))
+                all.add(DesiredNetwork.empty(Origin.SWARM, NetworkSpec.named(name))
                         .services(merged(offered, List.of()))
                         .ports(ports));
             }
@@ -62,19 +60,21 @@ record OfSwarm(Map<String, List<OfferedService>> services) {
                 .toList();
     }
 
-    private static Stream<NodePlan.Port> ports(OfferedService service) {
+    private static Stream<DesiredNetwork.Port> ports(OfferedService service) {
         return service.published().stream()
-                .map(port -> new NodePlan.Port(PLACE, service.spec().name(), port));
+                .map(port ->
+                        new DesiredNetwork.Port(Origin.SWARM, service.spec().name(), port));
     }
 
-    private static List<NodePlan.Service> merged(List<OfferedService> offered, List<NodePlan.Service> before) {
+    private static List<DesiredNetwork.Service> merged(
+            List<OfferedService> offered, List<DesiredNetwork.Service> before) {
         Function<String, String> folded = name -> name.toLowerCase(Locale.ROOT);
         Set<String> names =
                 offered.stream().map(each -> folded.apply(each.spec().name())).collect(Collectors.toSet());
         return joined(
-                offered.stream().map(each -> new NodePlan.Service(PLACE, each.spec())),
+                offered.stream().map(each -> new DesiredNetwork.Service(Origin.SWARM, each.spec())),
                 before.stream()
-                        .filter(own -> !own.place().equals(PLACE) && !names.contains(folded.apply(own.name())))
+                        .filter(own -> !own.origin().equals(Origin.SWARM) && !names.contains(folded.apply(own.name())))
                         .toList());
     }
 

@@ -1,6 +1,4 @@
-package io.dunlin.daemon.handlers;
-
-import io.dunlin.daemon.desired.DesiredState;
+package io.dunlin.node.reconcile;
 
 /** Which networks a node takes part in as its endpoints come and go. */
 public interface Participation {

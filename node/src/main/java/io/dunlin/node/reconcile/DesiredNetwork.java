@@ -1,0 +1,148 @@
+package io.dunlin.node.reconcile;
+
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.node.RemoteSpec;
+import io.dunlin.node.ServiceSpec;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The desired state of one network: its local and remote endpoints, its services, and the host ports that lead to them.
+ *
+ * @param hasGateway whether local endpoints reach the outside through the node, unless they already have a default route or override this setting
+ */
+public record DesiredNetwork(
+        Origin origin,
+        NetworkSpec spec,
+        boolean hasGateway,
+        List<Endpoint> endpoints,
+        List<Remote> remotes,
+        List<Service> services,
+        List<Port> ports) {
+    public DesiredNetwork {
+        endpoints = List.copyOf(endpoints);
+        remotes = List.copyOf(remotes);
+        services = List.copyOf(services);
+        ports = List.copyOf(ports);
+    }
+
+    /** Returns a network without endpoints, services or ports. */
+    public static DesiredNetwork empty(Origin origin, NetworkSpec spec) {
+        return new DesiredNetwork(origin, spec, false, List.of(), List.of(), List.of(), List.of());
+    }
+
+    public String name() {
+        return spec.name();
+    }
+
+    /** Returns the text that starts an error message about this network. */
+    public String place() {
+        return origin.prefix();
+    }
+
+    /** Returns the options with which an endpoint of this network is attached. */
+    public EndpointOptions options(Endpoint endpoint) {
+        Boolean hasOwn = endpoint.gateway();
+        if (hasOwn != null) {
+            return hasOwn ? EndpointOptions.DEFAULT.gateway() : EndpointOptions.DEFAULT;
+        }
+        return hasGateway ? EndpointOptions.DEFAULT.gatewayUnlessRouted() : EndpointOptions.DEFAULT;
+    }
+
+    /** Returns a part's effective settings without its origin. A part is recreated only if they change. */
+    Object settings(Part part) {
+        return part instanceof Endpoint endpoint ? List.of(part.spec(), options(endpoint)) : part.spec();
+    }
+
+    /** Returns the remotes, endpoints, services and ports, in that order. */
+    public List<Part> parts() {
+        return Stream.<List<? extends Part>>of(remotes, endpoints, services, ports)
+                .<Part>flatMap(List::stream)
+                .toList();
+    }
+
+    public DesiredNetwork endpoints(List<Endpoint> endpoints) {
+        return new DesiredNetwork(origin, spec, hasGateway, endpoints, remotes, services, ports);
+    }
+
+    public DesiredNetwork services(List<Service> services) {
+        return new DesiredNetwork(origin, spec, hasGateway, endpoints, remotes, services, ports);
+    }
+
+    public DesiredNetwork ports(List<Port> ports) {
+        return new DesiredNetwork(origin, spec, hasGateway, endpoints, remotes, services, ports);
+    }
+
+    public DesiredNetwork origin(Origin origin) {
+        return new DesiredNetwork(origin, spec, hasGateway, endpoints, remotes, services, ports);
+    }
+
+    /** An item within a network. */
+    public sealed interface Part {
+        Origin origin();
+
+        /** Returns the name, which is unique, ignoring case, among the network's endpoints and remotes, its services, or its ports. */
+        String name();
+
+        Record spec();
+
+        /** Returns the text that starts an error message about this item. */
+        default String place() {
+            return origin().prefix();
+        }
+    }
+
+    /**
+     * An endpoint on this node.
+     *
+     * @param gateway whether the endpoint reaches the outside through the node, or null to use the network's setting
+     */
+    public record Endpoint(
+            Origin origin, EndpointSpec spec, @Nullable Boolean gateway) implements Part {
+        public Endpoint(Origin origin, EndpointSpec spec) {
+            this(origin, spec, null);
+        }
+
+        @Override
+        public String name() {
+            return spec.name();
+        }
+    }
+
+    /** A statically configured endpoint on another host. */
+    public record Remote(Origin origin, RemoteSpec spec) implements Part {
+        @Override
+        public String name() {
+            return spec.name();
+        }
+    }
+
+    /** A service that this node defines in the network. */
+    public record Service(Origin origin, ServiceSpec spec) implements Part {
+        @Override
+        public String name() {
+            return spec.name();
+        }
+    }
+
+    /** A port of this host that leads to a service of the network. */
+    public record Port(Origin origin, Publication spec) implements Part {
+        public Port(Origin origin, String service, PublishedPort port) {
+            this(origin, new Publication(service, port));
+        }
+
+        @Override
+        public String name() {
+            PublishedPort port = spec.port();
+            return (port.published() == 0 ? "for " + spec.service() + ":" + port.target() : port.published()) + "/"
+                    + port.protocolName();
+        }
+    }
+
+    /** A published port and the name of the service behind it. */
+    public record Publication(String service, PublishedPort port) {}
+}
