@@ -1,4 +1,7 @@
-/** TCP and UDP in user space: {@link io.dunlin.tcp.TcpStack} and {@link io.dunlin.tcp.UdpStack} are the protocols alone, and {@link io.dunlin.tcp.sockets.SocketHost} has Java's sockets on it. */
+/**
+ * TCP and UDP in user space. {@link io.dunlin.tcp.TcpStack} and {@link io.dunlin.tcp.UdpStack} implement the protocols,
+ * and {@link io.dunlin.tcp.sockets.SocketHost} provides Java sockets on top of them.
+ */
 module io.dunlin.tcp {
     requires transitive io.dunlin.vxlan;
     requires jdk.net;

@@ -28,7 +28,7 @@ public final class BufferBudget {
     private final AtomicLong basic = new AtomicLong();
     private final AtomicLong bulk = new AtomicLong();
 
-    /** The part of {@link #bulk} that stalled connections could not give back. */
+    /** The part of {@link #bulk} that could not be reclaimed from stalled connections. */
     private final AtomicLong stalledBulk = new AtomicLong();
 
     private final AtomicInteger stalled = new AtomicInteger();
@@ -114,9 +114,10 @@ public final class BufferBudget {
     }
 
     /**
-     * Reserves memory for a UDP flow. Flows are refused earlier than connections, because a single datagram with a forged source address opens one.
+     * Reserves memory for a UDP flow. Flows are refused earlier than connections, because a single datagram with a
+     * forged source address opens one.
      *
-     * @return false if there is no room; that counts as a refused connection
+     * @return false if the budget is insufficient; that counts as a refused connection
      */
     public boolean tryReserveFlow(int bytes) {
         if (basic.get() >= limit / 2) {
@@ -131,7 +132,7 @@ public final class BufferBudget {
         basic.addAndGet(-bytes);
     }
 
-    /** Returns whether there is room for another connection. If not, that counts as a refused connection. */
+    /** Returns whether the budget allows another connection. A result of false counts as a refused connection. */
     public boolean admitsConnection() {
         boolean isFull = isFull();
         if (isFull) {
@@ -168,10 +169,10 @@ public final class BufferBudget {
     }
 
     /**
-     * Returns the size that one buffer should not exceed now: a power of two, or 0. Under pressure it is an eighth of the free bulk memory, so busy connections converge on equal shares and
-     * always leave room for one more.
+     * Returns the current size limit for one buffer: a power of two, or 0. Under pressure it is an eighth of the free
+     * bulk memory, so busy connections converge on equal shares and always leave memory for one more.
      *
-     * @param held the buffer's present size, in bytes
+     * @param held the buffer's current size, in bytes
      */
     int share(int held) {
         long bulkLimit = bulkLimit(basic.get());
@@ -179,7 +180,7 @@ public final class BufferBudget {
         return Integer.highestOneBit(Math.clamp(share, 0, Integer.MAX_VALUE));
     }
 
-    /** Adds to both parts; negative values release memory. */
+    /** Adds to the basic and bulk counters. Negative values release memory. */
     void charge(int basicBytes, int bulkBytes) {
         if (basicBytes != 0) {
             basic.addAndGet(basicBytes);
@@ -191,7 +192,10 @@ public final class BufferBudget {
 
     // ------------------------------------------------------------------ stalled connections
 
-    /** Whether so many connections are stalled that the kernel memory which they pin, here and at their peers, has to be limited too. */
+    /**
+     * Returns whether so many connections are stalled that the kernel memory they pin, locally and at their peers, must
+     * be limited too.
+     */
     boolean hasManyStalled() {
         return stalled.get() >= MANY_STALLED;
     }

@@ -2,33 +2,39 @@ package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.TcpHeader;
 
-/** Explicit congestion notification (RFC 3168): routers mark packets instead of losing them, and each side tells the other of the marks that it sees. */
+/**
+ * The Explicit Congestion Notification state of a connection (ECN, RFC 3168). Routers mark packets instead of dropping
+ * them, and the receiver echoes the marks to the sender.
+ */
 final class CongestionMarks {
     private static final int REQUEST = TcpHeader.FLAG_ECE | TcpHeader.FLAG_CWR;
 
     private boolean hasAsked;
     private boolean isOn;
 
-    /** The other side hears of a mark until it says that it sends less. */
+    /** Whether outgoing segments carry ECE. That continues until the peer sends CWR. */
     private boolean isTelling;
 
-    /** This side sends less, and has yet to say so. */
+    /** Whether the congestion window was reduced and CWR has not been sent yet. */
     private boolean isReduced;
 
-    /** Until this has arrived, marks are of the same round. */
+    /**
+     * The sequence number that ends the current congestion round. Further marks are ignored until it is acknowledged.
+     */
     private int roundEnd;
 
     private boolean isInRound;
 
-    /** Whether data is sent as such that may be marked. */
+    /** Returns whether ECN was negotiated, so that data is sent as ECN-capable. */
     boolean isOn() {
         return isOn;
     }
 
     /**
-     * Returns the flags of this side's SYN. One that is sent again has none: somebody on the way may dislike them (section 6.1.1.1).
+     * Returns the ECN flags for an outgoing SYN. A retransmitted SYN has none, because a middlebox may have dropped the
+     * first one on account of them (RFC 3168 section 6.1.1.1).
      *
-     * @param isAnswer to the other side's SYN
+     * @param isAnswer whether the segment is a SYN-ACK
      */
     int offer(boolean isAnswer) {
         if (isAnswer) {
@@ -39,13 +45,13 @@ final class CongestionMarks {
         return flags;
     }
 
-    /** Takes the other side's SYN. */
+    /** Completes the ECN negotiation from the peer's SYN. */
     void begin(Segment syn) {
         int flags = syn.flags & REQUEST;
         isOn = syn.has(TcpHeader.FLAG_ACK) ? flags == TcpHeader.FLAG_ECE : flags == REQUEST;
     }
 
-    /** Takes a segment that counts. */
+    /** Processes the CWR flag and the congestion mark of an acceptable segment. */
     void take(Segment segment) {
         if (segment.has(TcpHeader.FLAG_CWR)) {
             isTelling = false;
@@ -54,9 +60,9 @@ final class CongestionMarks {
     }
 
     /**
-     * Whether the other side tells of a mark, for the first time in a round.
+     * Returns whether the segment echoes a congestion mark for the first time in this round.
      *
-     * @param next sequence number to be sent
+     * @param next the next sequence number to send
      */
     boolean isCongested(Segment answer, int next) {
         isInRound &= Sequence.isBefore(answer.acknowledgment, roundEnd);
@@ -69,12 +75,12 @@ final class CongestionMarks {
         return true;
     }
 
-    /** Whether this side sends less since the last round trip, because of a mark. */
+    /** Returns whether the congestion window was reduced because of a mark within the last round trip. */
     boolean isInRound() {
         return isInRound;
     }
 
-    /** Returns what a segment has to say of marks. */
+    /** Returns the ECE and CWR flags for an outgoing segment. */
     int flags(boolean isNewData) {
         int flags = isTelling ? TcpHeader.FLAG_ECE : 0;
         if (isNewData && isReduced) {

@@ -3,12 +3,14 @@ package io.dunlin.tcp;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One connection's account with the {@link BufferBudget}, and the timer that notices when it stalls.
- *
+ * Accounts for one connection's memory in the {@link BufferBudget}, and detects when the connection stalls.
  * <ol>
- *   <li>After every event, {@link #update} measures what the connection holds and charges the difference. No buffer does its own bookkeeping, so none can leak.
- *   <li>A direction that holds data and has not moved for 100 ms is stalled. Under pressure, {@link #check} prunes and shrinks its buffer.
- *   <li>If what cannot be given back starves the other connections, those that have been stalled for 10 s are reset.
+ *   <li>After every event, {@link #update} measures what the connection holds and charges the difference. No buffer
+ *       does its own bookkeeping, so none can leak.
+ *   <li>A direction that holds data and has made no progress for 100 ms is stalled. Under pressure, {@link #check}
+ *       prunes and shrinks its buffer.
+ *   <li>If memory that cannot be reclaimed starves other connections, the connections that have been stalled for 10 s
+ *       are reset.
  * </ol>
  */
 final class ConnectionMemory {
@@ -17,20 +19,31 @@ final class ConnectionMemory {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** Shorter than the peer's minimum retransmission timeout, so the peer learns of a closed window before it suspects a loss. */
+    /**
+     * The time without progress after which a direction is stalled. It is shorter than the peer's minimum
+     * retransmission timeout, so the peer learns of a closed window before it suspects a loss.
+     */
     private static final long STALL = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long CHECK_INTERVAL = TimeUnit.SECONDS.toNanos(1);
 
-    /** Repeated checks are aligned to this, so that thousands of stalled connections wake their thread only a few times a second. */
+    /**
+     * The granularity of repeated checks, so that thousands of stalled connections wake their thread only a few times
+     * per second.
+     */
     private static final long CHECK_ALIGNMENT = CHECK_INTERVAL / 8;
 
-    /** Out-of-order data waits longer, because a retransmission timeout may have to pass before its gap is filled. */
+    /**
+     * The stall timeout for out-of-order data. It is longer, because filling the gap may take a retransmission timeout.
+     */
     private static final long GAP_STALL = TimeUnit.SECONDS.toNanos(1);
 
     private static final long EVICTABLE_AFTER = TimeUnit.SECONDS.toNanos(10);
 
-    /** A peer whose data lies beyond a closed window gives up if it hears nothing for as long as its longest retransmission timeout. */
+    /**
+     * The interval between ACKs while the buffer is pruned. A peer with data beyond a closed window aborts the
+     * connection if it receives nothing for its maximum retransmission timeout.
+     */
     private static final long REMINDER_INTERVAL = TimeUnit.SECONDS.toNanos(30);
 
     private final BufferBudget budget;
@@ -45,7 +58,10 @@ final class ConnectionMemory {
     private int readPosition;
     private int sendPosition;
 
-    /** When each direction counts as stalled unless it moves; {@link #NEVER} while it holds no data. */
+    /**
+     * The time at which each direction counts as stalled unless it makes progress, or {@link #NEVER} while it holds no
+     * data.
+     */
     private long readStallsAt = NEVER;
 
     private long sendStallsAt = NEVER;
@@ -55,7 +71,7 @@ final class ConnectionMemory {
     private boolean isStalled;
     private int stalledBulk;
 
-    /** A writer found no room although the send buffer is empty, so no acknowledgment will wake it. */
+    /** Whether a writer was refused although the send buffer is empty, so that no acknowledgment will wake it. */
     private boolean isWriterStarved;
 
     ConnectionMemory(BufferBudget budget, Sender sender, Receiver receiver) {
@@ -69,7 +85,7 @@ final class ConnectionMemory {
         ownerBytes = bytes;
     }
 
-    /** Whether the connection holds bulk memory while the budget is under pressure. */
+    /** Returns whether the connection holds bulk memory while the budget is under pressure. */
     boolean isScarce() {
         return bulk > 0 && budget.isUnderPressure();
     }
@@ -80,7 +96,11 @@ final class ConnectionMemory {
         return isTimeWaiting;
     }
 
-    /** @param isClosed whether the connection has ended; it stays charged for as long as it has unread data */
+    /**
+     * Charges the connection's current memory use to the budget.
+     *
+     * @param isClosed whether the connection is closed; it stays charged for as long as it has unread data
+     */
     void update(boolean isClosed, long nowNanos) {
         ReceiveBuffer received = receiver.buffer();
         if (isClosed) {
@@ -149,7 +169,7 @@ final class ConnectionMemory {
         }
     }
 
-    /** Has the timer tell the writer to try again. */
+    /** Schedules a timer that prompts the writer to retry. */
     void writerStarves(long nowNanos) {
         if (!isWriterStarved) {
             isWriterStarved = true;
@@ -157,29 +177,25 @@ final class ConnectionMemory {
         }
     }
 
-    /** Returns whether a writer is waiting for the budget, once. */
+    /** Returns whether a writer is waiting for the budget, and clears that flag. */
     boolean takeStarvedWriter() {
         boolean was = isWriterStarved;
         isWriterStarved = false;
         return was;
     }
 
-    /** When to call {@link #check}. */
+    /** Returns the time at which {@link #check} is next due. */
     long due() {
         return isWriterStarved ? nextCheck : Math.max(stallsAt(), nextCheck);
     }
 
-    /**
-     * Takes back what a stalled connection can spare.
-     *
-     * @return false if the connection has to be reset to free the rest
-     */
+    /** Reclaims what memory a stalled connection can spare. Returns false if it must be reset to free the rest. */
     boolean check(long nowNanos) {
         if (nowNanos < stallsAt()) {
             return true;
         }
         nextCheck = nowNanos - nowNanos % CHECK_ALIGNMENT + CHECK_INTERVAL;
-        receiver.commit(nowNanos); // the pressure may be over
+        receiver.commit(nowNanos); // The memory pressure may have ended.
         if (budget.isUnderPressure() || receiver.isWithholding()) {
             if (nowNanos >= readStallsAt) {
                 receiver.prune(nowNanos);

@@ -2,17 +2,17 @@ package io.dunlin.tcp;
 
 import java.util.concurrent.TimeUnit;
 
-/** How much may be under way (RFC 9438, with the slow start of RFC 5681 and 9406). */
+/** CUBIC congestion control (RFC 9438), with the slow start of RFC 5681 and RFC 9406. */
 final class Cubic {
-    /** In segments by seconds cubed. */
+    /** The CUBIC constant C, in segments per second cubed. */
     private static final double STEEPNESS = 0.4;
 
     private static final double DECREASE = 0.7;
 
-    /** What makes it as fast as Reno where that is faster. */
+    /** The additive increase factor that keeps CUBIC at least as fast as Reno. */
     private static final double RENO = 3 * (1 - DECREASE) / (1 + DECREASE);
 
-    /** RFC 6928. */
+    /** The initial window, in segments (RFC 6928). */
     private static final int FIRST_SEGMENTS = 10;
 
     private static final int LEAST_SEGMENTS = 2;
@@ -24,27 +24,31 @@ final class Cubic {
     private double window;
     private double threshold = MOST;
 
-    /** The window before the last loss, which is to be reached again. */
+    /** The window before the last loss (W_max), which the cubic function grows back to. */
     private double former;
 
-    /** When the window began to grow after the last loss; -1: it has not. */
+    /** The start time of the current congestion avoidance epoch, or -1 if it has not started. */
     private long epoch = -1;
 
     private double secondsToFormer;
     private double reno;
 
-    /** @param segment the most data of one segment, in bytes */
+    /**
+     * Initializes the congestion window.
+     *
+     * @param segment the maximum segment size, in bytes
+     */
     void begin(int segment) {
         this.segment = segment;
         this.window = (double) FIRST_SEGMENTS * segment;
     }
 
-    /** The path carries less in one segment than before. */
+    /** Updates the maximum segment size after a change of the path MTU. */
     void segment(int bytes) {
         segment = bytes;
     }
 
-    /** The window, in bytes. */
+    /** Returns the congestion window, in bytes. */
     int window() {
         return (int) window;
     }
@@ -54,12 +58,12 @@ final class Cubic {
     }
 
     /**
-     * Data has arrived, while the window held back more.
+     * Grows the window for data that was acknowledged while the sender was limited by it.
      *
-     * @param bytes how much
-     * @param acknowledged up to here all has arrived
-     * @param next sequence number to be sent
-     * @param time that the answer took, in nanoseconds; 0: not measured
+     * @param bytes the number of newly acknowledged bytes
+     * @param acknowledged the cumulative acknowledgment number
+     * @param next the next sequence number to send
+     * @param time the RTT sample in nanoseconds, or 0 if there is none
      */
     void arrived(int bytes, int acknowledged, int next, long time, long nowNanos, RoundTrip trip) {
         if (isSlowStart()) {
@@ -83,7 +87,7 @@ final class Cubic {
         window = Math.min(MOST, Math.max(reno, window + (target - window) * bytes / window));
     }
 
-    /** Something was lost. Once for each round. */
+    /** Reduces the window after a congestion event. Called at most once per round trip. */
     void lost() {
         former = window < former ? window * (1 + DECREASE) / 2 : window;
         window = Math.max(window * DECREASE, (double) LEAST_SEGMENTS * segment);
@@ -91,7 +95,7 @@ final class Cubic {
         epoch = -1;
     }
 
-    /** Nothing has arrived for so long that all is held for lost (RFC 5681 section 3.1). */
+    /** Reduces the window to one segment after a retransmission timeout (RFC 5681 section 3.1). */
     void timedOut(int underWay) {
         former = Math.max(former, window);
         threshold = Math.max(underWay * DECREASE, (double) LEAST_SEGMENTS * segment);
@@ -100,7 +104,9 @@ final class Cubic {
         exit.reset();
     }
 
-    /** Nothing was sent for a while: what the path carries now is not known (RFC 5681 section 4.1). */
+    /**
+     * Restarts the window after an idle period, because the path's capacity is unknown again (RFC 5681 section 4.1).
+     */
     void idled() {
         window = Math.min(window, (double) FIRST_SEGMENTS * segment);
         epoch = -1;

@@ -1,23 +1,26 @@
 package io.dunlin.tcp;
 
-/** What one acknowledgment says of segments that were under way. Used again for each. */
+/**
+ * The delivery information gathered from acknowledgments, for loss detection and congestion control. Reused for every
+ * acknowledgment.
+ */
 final class Delivery {
-    /** Data that is known to have arrived since the last one. */
+    /** The number of bytes that the current acknowledgment newly covers. */
     int bytes;
 
-    /** When the segment was sent that was sent last of all that have arrived so far; -1: none has. */
+    /** The send time of the most recently sent segment that has been delivered, or -1 if none has. */
     long newestSent = -1;
 
-    /** Where that segment ended. */
+    /** The end sequence number of the most recently sent segment that has been delivered. */
     int newestEnd;
 
-    /** Up to here something has arrived. */
+    /** The highest sequence number known to be delivered. */
     int highest;
 
-    /** Whether segments have ever arrived in another order than they were sent in. */
+    /** Whether reordering has ever been observed. */
     boolean isReordered;
 
-    /** How long the answer took to the newest segment that was sent once alone; 0: there is none. */
+    /** The RTT sample from the newest segment that was not retransmitted, in nanoseconds, or 0 if there is none. */
     long time;
 
     void clear() {

@@ -2,5 +2,5 @@ package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.IpAddress;
 
-/** The two ends of a connection, which no other one has. */
+/** The four-tuple that identifies a connection. */
 record Ends(IpAddress local, int localPort, IpAddress remote, int remotePort) {}

@@ -9,24 +9,29 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a host has between two ends, such as its TCP connections: a hash table with linear probing. A packet's entry is found without an object for the question, and nobody who lacks the
- * secret can have many fall into one place.
+ * A hash table with linear probing that maps four-tuples to entries such as TCP connections. Looking up a packet
+ * allocates no key object. The hash is keyed with a secret, so an attacker cannot force collisions.
  */
 final class EndsTable<T> {
     private static final int FIRST_ROOM = 16;
 
     private final Function<T, Ends> endsOf;
     private final long secret;
-    private @Nullable T[] slots = newSlots(FIRST_ROOM); // a power of two, at most half full
+    // The length is a power of two, and the table is at most half full.
+    private @Nullable T[] slots = newSlots(FIRST_ROOM);
     private int count;
 
-    /** @param secret nobody else knows it */
+    /**
+     * Creates an empty table.
+     *
+     * @param secret an unpredictable hash key
+     */
     EndsTable(Function<T, Ends> endsOf, long secret) {
         this.endsOf = endsOf;
         this.secret = secret;
     }
 
-    @SuppressWarnings("unchecked") // only T are put in
+    @SuppressWarnings("unchecked") // The array holds only instances of T.
     private static <T> @Nullable T[] newSlots(int room) {
         return (@Nullable T[]) new Object[room];
     }
@@ -41,9 +46,9 @@ final class EndsTable<T> {
     }
 
     /**
-     * Returns the entry that a packet is for.
+     * Returns the entry that a received packet belongs to, or null if there is none.
      *
-     * @param ip where it begins
+     * @param ip the offset of the IP header
      */
     @Nullable
     T get(Memory packet, int ip, int sourcePort, int destinationPort) {
@@ -63,7 +68,7 @@ final class EndsTable<T> {
         return slot(local.high(), local.low(), ends.localPort(), remote.high(), remote.low(), ends.remotePort());
     }
 
-    /** Where the entry is, or is to be. */
+    /** Returns the slot that holds the entry, or the free slot where it would be inserted. */
     private int slot(long localHigh, long localLow, int localPort, long remoteHigh, long remoteLow, int remotePort) {
         long hash = mixed(mixed(mixed(secret ^ localHigh) ^ localLow) ^ remoteHigh) ^ remoteLow;
         int at = (int) mixed(mixed(hash) ^ ((long) localPort << 16 | remotePort)) & slots.length - 1;
@@ -85,14 +90,14 @@ final class EndsTable<T> {
         }
     }
 
-    /** The last step of MurmurHash3: each bit changes about half of all. */
+    /** The MurmurHash3 finalizer, in which each input bit flips about half of the output bits. */
     private static long mixed(long value) {
         long mixed = (value ^ value >>> 33) * 0xff51afd7ed558ccdL;
         mixed = (mixed ^ mixed >>> 33) * 0xc4ceb9fe1a85ec53L;
         return mixed ^ mixed >>> 33;
     }
 
-    /** Adds an entry between two ends that have none. */
+    /** Adds an entry whose four-tuple is not yet in the table. */
     void add(T entry) {
         if (2 * (count + 1) > slots.length) {
             List<T> all = all();
@@ -107,8 +112,8 @@ final class EndsTable<T> {
         slots[slot(endsOf.apply(entry))] = entry;
     }
 
-    /** Takes an entry out, if it is there. */
-    @SuppressWarnings("ReferenceEquality") // a later one may be between the same ends
+    /** Removes an entry, if it is present. */
+    @SuppressWarnings("ReferenceEquality") // A newer entry may have the same four-tuple.
     void remove(T entry) {
         int at = slot(endsOf.apply(entry));
         if (slots[at] != entry) {
@@ -116,7 +121,7 @@ final class EndsTable<T> {
         }
         slots[at] = null;
         count--;
-        // Those behind it may have been put off by it
+        // Reinsert the following entries, which the removed one may have displaced.
         for (int next = at + 1 & slots.length - 1; ; next = next + 1 & slots.length - 1) {
             T moved = slots[next];
             if (moved == null) {

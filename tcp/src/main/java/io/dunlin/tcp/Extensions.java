@@ -3,9 +3,12 @@ package io.dunlin.tcp;
 import io.dunlin.vxlan.wire.TcpHeader;
 import java.util.concurrent.TimeUnit;
 
-/** What both sides have offered in their SYNs: timestamps and scaled windows (RFC 7323), and selective acknowledgments (RFC 2018). */
+/**
+ * The TCP options negotiated in the handshake: timestamps and window scaling (RFC 7323), and selective acknowledgments
+ * (RFC 2018).
+ */
 final class Extensions {
-    private static final int WINDOW_SHIFT = 7; // 8 MB in steps of 128 bytes
+    private static final int WINDOW_SHIFT = 7; // Allows windows of up to 8 MB, in steps of 128 bytes.
     private static final int TIMESTAMP_BYTES = 12;
 
     /** After this time the peer's timestamp clock may have wrapped its sign bit (RFC 7323 section 5.5). */
@@ -13,7 +16,7 @@ final class Extensions {
 
     private final int timestampOffset;
 
-    /** Whether the other side's SYN has come. */
+    /** Whether the peer's SYN has been received. */
     private boolean isKnown;
 
     private boolean hasTimestamps;
@@ -26,7 +29,7 @@ final class Extensions {
         this.timestampOffset = timestampOffset;
     }
 
-    /** Takes those of the other side's SYN. */
+    /** Records the options of the peer's SYN. */
     void begin(SegmentOptions offered, long nowNanos) {
         isKnown = true;
         hasTimestamps = offered.hasTimestamps;
@@ -40,22 +43,25 @@ final class Extensions {
         return isKnown;
     }
 
-    /** Whether each side says what has arrived behind a gap. */
+    /** Returns whether selective acknowledgments (SACK) were negotiated. */
     boolean isSelective() {
         return isSelective;
     }
 
-    /** The shift of windows that this side tells. */
+    /** Returns the scale factor of the windows that this side advertises. */
     int windowShift() {
         return isScaled ? WINDOW_SHIFT : 0;
     }
 
-    /** Bytes of the options that every segment has. */
+    /** Returns the length of the options present in every segment, in bytes. */
     int bytes() {
         return hasTimestamps ? TIMESTAMP_BYTES : 0;
     }
 
-    /** Whether a segment is older than what has arrived: its number may have come round since (PAWS, RFC 7323 section 5). */
+    /**
+     * Returns whether a segment fails the PAWS test: its timestamp is old, so it may predate a sequence number wrap
+     * (RFC 7323 section 5).
+     */
     boolean isOutdated(Segment segment, long nowNanos) {
         return hasTimestamps
                 && segment.options.hasTimestamps
@@ -64,7 +70,7 @@ final class Extensions {
                 && nowNanos - recentTimestampAt <= TIMESTAMP_LIFETIME;
     }
 
-    /** Takes the timestamp of a segment that is not outdated (RFC 7323 section 4.3). */
+    /** Updates TS.Recent from a segment that passed the PAWS test (RFC 7323 section 4.3). */
     void take(Segment segment, int awaited, long nowNanos) {
         if (segment.options.hasTimestamps && !Sequence.isAfter(segment.sequence, awaited)) {
             recentTimestamp = segment.options.timestamp;
@@ -72,7 +78,7 @@ final class Extensions {
         }
     }
 
-    /** Adds the options that every segment has. */
+    /** Writes the options that are present in every segment. */
     void write(SegmentWriter writer, long nowNanos) {
         if (hasTimestamps) {
             writer.u8(TcpHeader.OPTION_NOP).u8(TcpHeader.OPTION_NOP);
@@ -80,7 +86,10 @@ final class Extensions {
         }
     }
 
-    /** Adds the options of a SYN: all that there are, or in the answer to one, those that it had. */
+    /**
+     * Writes the options of a SYN. An initial SYN offers all supported options, and a SYN-ACK only those that the peer
+     * offered.
+     */
     void writeSyn(SegmentWriter writer, int segment, long nowNanos) {
         writer.u8(TcpHeader.OPTION_MSS).u8(4).u16(segment);
         if (!isKnown || isSelective) {

@@ -3,19 +3,19 @@ package io.dunlin.tcp;
 import java.util.Arrays;
 
 /**
- * The segments that were sent and not acknowledged, in their order: when each was sent last, and what is known of it. Finds the lost ones by time (RACK, RFC 8985) rather than
- * by counting, so that packets may come in another order.
+ * The scoreboard of unacknowledged segments in sequence order, with the last send time and the state of each. Losses
+ * are detected by time (RACK, RFC 8985) and not by counting duplicate ACKs, which tolerates reordering.
  */
 final class Flight {
     static final int SYN = 1;
     static final int FIN = 2;
 
-    /** It has arrived, as a selective acknowledgment says. */
+    /** Marks a segment that was selectively acknowledged. */
     private static final int ARRIVED = 4;
 
     private static final int LOST = 8;
 
-    /** It was sent more than once. */
+    /** Marks a segment that was retransmitted. */
     private static final int AGAIN = 16;
 
     private static final int FIRST_ROOM = 8;
@@ -24,7 +24,7 @@ final class Flight {
     private static final long[] NO_TIMES = {};
     private static final byte[] NO_MARKS = {};
 
-    private int[] start = NO_NUMBERS; // rings of a power of two, or nothing
+    private int[] start = NO_NUMBERS; // Parallel ring buffers whose length is a power of two, or 0.
     private int[] end = NO_NUMBERS;
     private long[] sent = NO_TIMES;
     private byte[] marks = NO_MARKS;
@@ -38,7 +38,7 @@ final class Flight {
         return count == 0;
     }
 
-    /** Sequence numbers that are believed to be on the network. */
+    /** Returns the number of sequence numbers presumed to be in flight. */
     int underWay() {
         return underWay;
     }
@@ -47,7 +47,7 @@ final class Flight {
         return lost > 0;
     }
 
-    /** How many segments have arrived behind one that has not. */
+    /** Returns the number of selectively acknowledged segments. */
     int arrivedBehindGap() {
         return arrived;
     }
@@ -90,17 +90,17 @@ final class Flight {
         first = 0;
     }
 
-    /** The number of segments. */
+    /** Returns the number of tracked segments. */
     int count() {
         return count;
     }
 
-    /** The heap taken by the rings, in bytes. */
+    /** Returns the heap used by the rings, in bytes. */
     int memory() {
         return start.length * (2 * Integer.BYTES + Long.BYTES + 1);
     }
 
-    /** Whether its memory is of no use now. */
+    /** Returns whether the rings are allocated but empty, and can therefore be released. */
     boolean isSpare() {
         return count == 0 && start.length > 0;
     }
@@ -119,7 +119,7 @@ final class Flight {
         return larger;
     }
 
-    /** The first segment that is held for lost and was not sent again since; -1: none. */
+    /** Returns the index of the first segment that is marked lost and awaits retransmission, or -1 if there is none. */
     int firstLost() {
         for (int i = 0; lost > 0 && i < count; i++) {
             if ((marks[at(i)] & LOST) != 0) {
@@ -129,7 +129,7 @@ final class Flight {
         return -1;
     }
 
-    /** The last segment that has not arrived; -1: none. */
+    /** Returns the index of the last segment that was not selectively acknowledged, or -1 if there is none. */
     int last() {
         for (int i = count - 1; i >= 0; i--) {
             if ((marks[at(i)] & ARRIVED) == 0) {
@@ -147,7 +147,7 @@ final class Flight {
         return end[at(index)];
     }
 
-    /** SYN or FIN, or 0 for data. */
+    /** Returns the kind of a segment: {@link #SYN}, {@link #FIN}, or 0 for data. */
     int kind(int index) {
         return marks[at(index)] & (SYN | FIN);
     }
@@ -163,7 +163,7 @@ final class Flight {
         sent[at] = nowNanos;
     }
 
-    /** Everything before a sequence number has arrived. */
+    /** Processes a cumulative acknowledgment of everything before {@code next}. */
     void acknowledge(int next, long nowNanos, long leastTime, Delivery delivery) {
         while (count > 0 && !Sequence.isAfter(end[first], next)) {
             if ((marks[first] & ARRIVED) != 0) {
@@ -185,10 +185,10 @@ final class Flight {
     }
 
     /**
-     * Takes selective acknowledgments (RFC 2018).
+     * Processes the SACK blocks of a segment (RFC 2018).
      *
-     * @param next all before this was sent
-     * @return whether the first one is of something that had arrived before (RFC 2883)
+     * @param next the next sequence number to send
+     * @return whether the first block reports a duplicate (D-SACK, RFC 2883)
      */
     boolean acknowledge(
             SegmentOptions options, int unacknowledged, int next, long nowNanos, long leastTime, Delivery delivery) {
@@ -205,7 +205,7 @@ final class Flight {
         return isDuplicate;
     }
 
-    /** What lies whole between these has arrived. */
+    /** Marks the segments that lie entirely within a SACK block as delivered. */
     private void acknowledge(int left, int right, long nowNanos, long leastTime, Delivery delivery) {
         for (int i = 0; i < count; i++) {
             int at = at(i);
@@ -234,7 +234,7 @@ final class Flight {
         long time = nowNanos - sent[at];
         boolean isOnce = (marks[at] & AGAIN) == 0;
         if (!isOnce && time < leastTime) {
-            return; // this is the answer to an earlier copy (RFC 8985 section 6.2)
+            return; // The ACK must be for an earlier transmission (RFC 8985 section 6.2).
         }
         if (isOnce) {
             delivery.time = Math.max(1, time);
@@ -252,10 +252,10 @@ final class Flight {
     }
 
     /**
-     * Holds those segments for lost that were sent before one that has arrived, and should have by now.
+     * Marks a segment as lost if a segment sent after it has been delivered and its own acknowledgment is overdue.
      *
-     * @param patience how long after they were sent
-     * @return how long to wait before the next one is lost; 0: there is none to wait for
+     * @param patience the time after transmission at which a segment is overdue, in nanoseconds
+     * @return the delay after which to check again, or 0 if no segment is pending
      */
     long findLost(Delivery newest, long patience, long nowNanos) {
         long wait = 0;
@@ -266,7 +266,8 @@ final class Flight {
             }
             if (isNewer(sent[at], end[at], newest)) {
                 if ((marks[at] & AGAIN) == 0) {
-                    return wait; // those behind it were sent later still, or are looked at when they are the first
+                    // The following segments were sent even later, or are examined once they reach the front.
+                    return wait;
                 }
                 continue;
             }
@@ -286,7 +287,7 @@ final class Flight {
         underWay -= end[at] - start[at];
     }
 
-    /** Holds all for lost that has not arrived. */
+    /** Marks every segment that was not selectively acknowledged as lost. */
     void loseAll() {
         for (int i = 0; i < count; i++) {
             int at = at(i);
@@ -296,12 +297,15 @@ final class Flight {
         }
     }
 
-    /** Whether the first segment has arrived by a selective acknowledgment, and is still not acknowledged: the receiver has thrown it away. */
+    /**
+     * Returns whether the receiver has reneged: the first segment was selectively acknowledged, but the cumulative ACK
+     * does not cover it.
+     */
     boolean isThrownAway() {
         return count > 0 && (marks[first] & ARRIVED) != 0;
     }
 
-    /** Cuts all that is left into smaller segments, which are all to be sent again. */
+    /** Splits the outstanding data into smaller segments, and marks them all for retransmission. */
     void recut(int next, int segment, long nowNanos) {
         if (count == 0) {
             return;
@@ -328,7 +332,7 @@ final class Flight {
         arrived = 0;
     }
 
-    /** A receiver may throw away what it has acknowledged selectively (RFC 2018 section 8). */
+    /** Clears all SACK marks, because a receiver may discard selectively acknowledged data (RFC 2018 section 8). */
     void forgetArrived() {
         for (int i = 0; i < count; i++) {
             int at = at(i);

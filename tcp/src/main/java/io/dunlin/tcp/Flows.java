@@ -7,12 +7,15 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The flows of a host with one port of another host each, of a protocol whose packets begin with their ports. One thread at a time. */
+/**
+ * The connectionless flows of a host, each with one remote address and port, for a protocol whose header starts with
+ * the two ports. Not thread-safe.
+ */
 public abstract sealed class Flows permits UdpStack, SctpRelay {
-    /** What all flows together keep for programs that do not read, in bytes. */
+    /** The maximum number of unread bytes queued by all flows together. */
     private static final int MOST_WAITING = 1 << 24;
 
-    /** The heap that a flow and its owner's state take, in bytes. */
+    /** The heap used by a flow and its owner's state, in bytes. */
     private static final int FLOW_MEMORY = 512;
 
     /** Queued datagrams are charged in steps of this many bytes, so that the shared budget is not written for each of them. */
@@ -44,10 +47,10 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     }
 
     /**
-     * Begins a flow from an address of the host's own to one port of another host.
+     * Opens a flow from one of the host's addresses to a remote port.
      *
-     * @param changed runs whenever something has arrived, and at the end
-     * @return null if the host has no address of that IP version, or no port is free
+     * @param changed called when a datagram arrives and when the flow is closed
+     * @return the flow, or null if the host has no address of that IP version or no port is free
      */
     public @Nullable UdpFlow connect(IpAddress target, int targetPort, Runnable changed) {
         for (IpAddress own : addresses) {
@@ -59,17 +62,18 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     }
 
     /**
-     * Begins a flow from any address, such as that of somebody whom this host speaks for, to one port of another host. What comes back from there to that address and port is the flow's; what
-     * else comes for the address is not answered.
+     * Opens a flow to a remote port from any source address, such as that of a proxied client. The flow receives the
+     * replies from that remote port. Other packets to the source address are not answered.
      *
-     * @param port 0: any that is free
-     * @param target of the same IP version as {@code source}
-     * @param changed runs whenever something has arrived, and at the end
-     * @return null if there is such a flow already, no port is free, or the budget has no room
+     * @param port the source port, or 0 for any free port
+     * @param target the remote address, of the same IP version as {@code source}
+     * @param changed called when a datagram arrives and when the flow is closed
+     * @return the flow, or null if it already exists, no port is free or the budget is exhausted
      */
     public @Nullable UdpFlow openFrom(IpAddress source, int port, IpAddress target, int targetPort, Runnable changed) {
         if (source.isIpv4() != target.isIpv4()) {
-            throw new IllegalArgumentException("no datagram goes from " + source + " to " + target);
+            throw new IllegalArgumentException(
+                    "source " + source + " and target " + target + " must have the same IP version");
         }
         Ends ends = port == 0 ? free(source, target, targetPort) : new Ends(source, port, target, targetPort);
         if (ends == null || flows.get(ends) != null || !budget.tryReserveFlow(FLOW_MEMORY)) {
@@ -116,10 +120,10 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
         charged = bytes;
     }
 
-    /** Whether something other than a flow has a port. */
+    /** Returns whether a port is in use by something other than a flow. */
     abstract boolean isTaken(int port);
 
-    /** Sends what a flow's program has written. Returns false if no packet can carry it. */
+    /** Sends a flow's datagram. Returns false if it is too long for an IP packet. */
     abstract boolean send(Ends ends, ByteBuffer data);
 
     @Nullable
@@ -127,7 +131,10 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
         return flows.get(ends);
     }
 
-    /** Hands a packet's data to its flow, which loses it if it has no room. Returns false if there is no such flow. */
+    /**
+     * Delivers a packet's payload to its flow, which drops it if its queue is full. Returns false if there is no such
+     * flow.
+     */
     boolean take(Memory arrived, int sourcePort, int destinationPort, int data, int length) {
         UdpFlow flow = flows.isEmpty() ? null : flows.get(arrived, 0, sourcePort, destinationPort);
         if (flow != null && flow.hasRoom(length)) {

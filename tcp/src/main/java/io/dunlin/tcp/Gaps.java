@@ -1,20 +1,20 @@
 package io.dunlin.tcp;
 
 /**
- * What has arrived behind something that has not, as ranges of sequence numbers in their order. There are few of them: what would need one more is forgotten, and sent again by the
- * other side.
+ * The sorted ranges of sequence numbers that were received out of order. The number of ranges is limited. Data that
+ * would need another range is dropped, and the peer retransmits it.
  */
 final class Gaps {
     private static final int MOST = 64;
 
-    /** The heap that an instance takes, in bytes. */
+    /** The heap used by an instance, in bytes. */
     static final int MEMORY = 2 * MOST * Integer.BYTES + 64;
 
     private final int[] left = new int[MOST];
     private final int[] right = new int[MOST];
     private int count;
 
-    /** The range that the last segment went into: it is told first (RFC 2018 section 4). */
+    /** The index of the most recently updated range, which is reported in the first SACK block (RFC 2018 section 4). */
     private int latest;
 
     boolean isEmpty() {
@@ -25,7 +25,7 @@ final class Gaps {
         return count;
     }
 
-    /** Adds a range, and joins those that it touches. */
+    /** Adds a range and merges it with the ranges that it touches. Returns false if the limit is reached. */
     boolean add(int from, int to) {
         int at = 0;
         while (at < count && Sequence.isBefore(right[at], from)) {
@@ -52,7 +52,10 @@ final class Gaps {
         return true;
     }
 
-    /** Takes out the range that begins at or before a sequence number, and returns its end; the number itself if there is none. */
+    /**
+     * Removes the first range if it starts at or before {@code next}, and returns the new end of the in-order data.
+     * Otherwise returns {@code next}.
+     */
     int takeFrom(int next) {
         if (count == 0 || Sequence.isAfter(left[0], next)) {
             return next;
@@ -65,7 +68,7 @@ final class Gaps {
         return end;
     }
 
-    /** The {@code index}-th range to be told, the latest first. */
+    /** Returns the position of the range for SACK block {@code index}. The most recently updated range comes first. */
     int told(int index) {
         return index == 0 ? latest : index <= latest ? index - 1 : index;
     }

@@ -8,7 +8,7 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 import org.jspecify.annotations.Nullable;
 
-/** An ICMP error about a packet that this host sent (RFC 792, RFC 4443), of which it quotes the beginning. */
+/** An ICMP error that quotes the start of a packet sent by this host (RFC 792, RFC 4443). */
 final class IcmpNews {
     private static final int LEAST_OF_TRANSPORT = 8;
 
@@ -25,10 +25,10 @@ final class IcmpNews {
     }
 
     /**
-     * Reads a message.
+     * Parses an ICMP message.
      *
-     * @param at where ICMP's header begins
-     * @return null if it is no error, or quotes too little
+     * @param at the offset of the ICMP header
+     * @return the error, or null if the message is not an error or its quote is too short
      */
     static @Nullable IcmpNews read(Memory packet, int at, int bytes) {
         int inner = at + IcmpHeader.LENGTH;
@@ -48,26 +48,26 @@ final class IcmpNews {
                 : new IcmpNews(packet, at, inner, transport);
     }
 
-    /** The protocol of the packet that was sent. */
+    /** Returns the protocol of the quoted packet. */
     int protocol() {
         return Transport.protocol(packet, inner);
     }
 
-    /** Between whom it was sent, this host first. */
+    /** Returns the four-tuple of the quoted packet, whose source is the local side. */
     Ends ends() {
         return new Ends(
                 IpHeader.source(packet, inner),
-                packet.u16(transport + UdpHeader.SOURCE_PORT), // at the same place in TCP's header
+                packet.u16(transport + UdpHeader.SOURCE_PORT), // TCP and UDP have their ports at the same offsets.
                 IpHeader.destination(packet, inner),
                 packet.u16(transport + UdpHeader.DESTINATION_PORT));
     }
 
-    /** Where its transport's header begins: eight bytes of it are there. */
+    /** Returns the offset of the quoted transport header, of which at least eight bytes are present. */
     int transport() {
         return transport;
     }
 
-    /** Null: the packet was too big. */
+    /** Returns the failure that the error reports, or null if it reports that the packet was too big. */
     @Nullable
     TcpFailure reason() {
         boolean isIpv4 = IpHeader.version(packet, 0) == 4;
@@ -81,7 +81,7 @@ final class IcmpNews {
         return isRefusal ? TcpFailure.REFUSED : TcpFailure.UNREACHABLE;
     }
 
-    /** What the path carries, where the packet was too big. */
+    /** Returns the path MTU from a "packet too big" error. */
     int mtu() {
         return IpHeader.version(packet, 0) == 4
                 ? packet.u16(at + IcmpHeader.REST + 2)

@@ -7,14 +7,15 @@ import java.security.NoSuchAlgorithmException;
 import java.util.random.RandomGenerator;
 
 /**
- * First sequence numbers and timestamps of connections. They grow with time between the same two ends, so that a new connection is told from an old one whose end is remembered (RFC 6191),
- * and nobody else can guess them (RFC 6528, RFC 7323 section 5.4).
+ * Generates initial sequence numbers and timestamp offsets. For a given four-tuple they increase with time, so that a
+ * new connection can be distinguished from one in TIME-WAIT (RFC 6191). They are unpredictable to third parties (RFC
+ * 6528, RFC 7323 section 5.4).
  */
 final class InitialNumbers {
     private static final int SECRET_BYTES = 32;
     private static final int ENDS_BYTES = 36;
 
-    /** The number grows by one in four microseconds. */
+    /** The nanoseconds per increment of the initial sequence number. */
     private static final int TICK = 4000;
 
     private final byte[] secret = new byte[SECRET_BYTES];
@@ -27,7 +28,7 @@ final class InitialNumbers {
         return (int) (nowNanos / TICK) + hash(ends).getInt(0);
     }
 
-    /** What is added to the time in all timestamps between two ends. */
+    /** Returns the offset that is added to the clock in all timestamps of a four-tuple. */
     int timestampOffset(Ends ends) {
         return hash(ends).getInt(Integer.BYTES);
     }
@@ -42,7 +43,7 @@ final class InitialNumbers {
         try {
             return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.array()));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has it", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 

@@ -2,9 +2,9 @@ package io.dunlin.tcp;
 
 import java.util.concurrent.TimeUnit;
 
-/** Asks a silent other side now and then whether it is still there (RFC 9293 section 3.8.4). */
+/** The keep-alive timer, which probes an idle peer to detect a dead connection (RFC 9293 section 3.8.4). */
 final class KeepAlive {
-    // As Linux's tcp_keepalive_time, _intvl and _probes
+    // The Linux defaults for tcp_keepalive_time, tcp_keepalive_intvl and tcp_keepalive_probes.
     private static final long SILENCE = TimeUnit.HOURS.toNanos(2);
     private static final long BETWEEN_QUESTIONS = TimeUnit.SECONDS.toNanos(75);
     private static final int MOST_QUESTIONS = 9;
@@ -21,18 +21,18 @@ final class KeepAlive {
         lastHeard = nowNanos;
     }
 
-    /** Asks after another silence than Linux does. */
+    /** Sets the idle time before the first probe. */
     void after(long nanos) {
         silence = nanos;
     }
 
-    /** Sets the time between unanswered probes, and how many are sent before the peer counts as gone. */
+    /** Sets the interval between unanswered probes, and how many are sent before the peer is considered dead. */
     void probes(long intervalNanos, int count) {
         interval = intervalNanos;
         maxProbes = count;
     }
 
-    /** Something has arrived. */
+    /** Restarts the idle time, because a segment was received. */
     void heard(long nowNanos) {
         lastHeard = nowNanos;
         unanswered = 0;
@@ -42,17 +42,17 @@ final class KeepAlive {
         return lastHeard;
     }
 
-    /** When to ask next. */
+    /** Returns the time of the next probe. */
     long due() {
         return isOn ? lastHeard + silence + unanswered * interval : Long.MAX_VALUE;
     }
 
-    /** One more question is sent. */
+    /** Records that a probe was sent. */
     void ask() {
         unanswered++;
     }
 
-    /** Whether so many questions were not answered that nobody can be there. */
+    /** Returns whether too many probes have gone unanswered. */
     boolean isHopeless() {
         return unanswered > maxProbes;
     }

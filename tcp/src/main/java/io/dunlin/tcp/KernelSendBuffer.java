@@ -1,29 +1,34 @@
 package io.dunlin.tcp;
 
 /**
- * Chooses the size of the kernel's send buffer on the host's side of a relay. Not thread-safe.
+ * Chooses the size of the kernel's send buffer on the host side of a relay. Not thread-safe.
  *
- * <p>Linux grows a send buffer to 4 MB, and a client that stops reading keeps it full. A few hundred such clients would reach {@code tcp_mem} and slow down every program on the host. So once
- * many connections are stalled, relays set {@code SO_SNDBUF}: the more are stalled the smaller, and larger again as a connection shows that it transfers much. Otherwise the kernel's autotuning
- * is left alone, since it cannot be turned back on.
+ * <p>Linux grows a send buffer to 4 MB, and a client that stops reading keeps it full. A few hundred such clients would
+ * reach {@code tcp_mem} and slow down every program on the host. Once many connections are stalled, relays therefore
+ * set {@code SO_SNDBUF}. The size shrinks with the number of stalled connections, and grows with the amount of data
+ * that the connection has transferred. Otherwise the kernel's autotuning is left enabled, because it cannot be turned
+ * back on.
  */
 public final class KernelSendBuffer {
-    /** Divided by the number of stalled connections. All sizes are those of the option, which Linux doubles for its bookkeeping. */
+    /**
+     * The total that is divided among the stalled connections, in bytes. All sizes are option values, which Linux
+     * doubles for its bookkeeping.
+     */
     private static final int SHARED = 1 << 25;
 
     private static final int MIN_SIZE = 1 << 15;
     private static final int MAX_SIZE = 1 << 21;
 
-    /** Bytes to transfer for each byte of buffer beyond the share. */
+    /** The number of bytes that a connection must transfer per byte of buffer to exceed its share. */
     private static final int EARNING_RATIO = 128;
 
     private final BufferBudget budget;
     private long written;
 
-    /** 0 while the kernel chooses. */
+    /** The configured size, or 0 while the kernel autotunes it. */
     private int size;
 
-    /** Starts with the size left to the kernel. */
+    /** Creates an instance that initially leaves the size to the kernel. */
     public KernelSendBuffer(BufferBudget budget) {
         this.budget = budget;
     }

@@ -3,28 +3,28 @@ package io.dunlin.tcp;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Where the TCP packets of a host go. Each is written where it is to lie, and data only while there is room for it: so none is copied on its way, and none is lost before it has left
- * the host.
+ * The destination of a host's TCP packets. Each packet is written directly into its final buffer, and data is written
+ * only while there is space for it. Packets are therefore neither copied nor dropped before they leave the host.
  */
 public interface Outlet {
     /**
-     * How many segments it takes as one packet now, which is cut on its way. 0: there is no room for data, which is sent when {@link TcpStack#resume} is called. Packets without data go
-     * at any time.
+     * Returns how many segments the outlet currently accepts as one GSO packet. A result of 0 defers data until
+     * {@link TcpStack#resume} is called. Packets without data are always accepted.
      */
     int segments();
 
-    /** Where the next packet is written to. */
+    /** Returns the memory into which to write the next packet. */
     Memory memory();
 
-    /** Where in that memory it begins. */
+    /** Returns the offset of the next packet in {@link #memory}. */
     int start();
 
     /**
-     * Takes the packet. Its TCP checksum is of the pseudo-header alone.
+     * Sends the packet that was just written. Its TCP checksum is partial, covering only the pseudo-header.
      *
-     * @param bytes of the packet
-     * @param transport where in the memory the TCP header begins
-     * @param segment the bytes of data in each of its segments but the last; 0: it is one
+     * @param bytes the length of the packet
+     * @param transport the offset of the TCP header in the memory
+     * @param segment the payload size of each segment but the last, or 0 if the packet is a single segment
      */
     void send(int bytes, int transport, int segment);
 }

@@ -4,7 +4,7 @@ import io.dunlin.vxlan.wire.Ecn;
 import io.dunlin.vxlan.wire.TcpHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the segments of a connection, and adds to each what this side has heard so far. */
+/** Sends the segments of a connection, and adds the current acknowledgment, window and options to each. */
 final class Output {
     private static final int MOST_BLOCKS = 3;
     private static final int BLOCK_BYTES = 8;
@@ -23,7 +23,7 @@ final class Output {
         this.marks = marks;
     }
 
-    /** Sends the first segment of the connection, or the answer to the other side's. */
+    /** Sends a SYN, or a SYN-ACK if the peer's SYN has been received. */
     void sendSyn(int sequence) {
         boolean isAnswer = extensions.isKnown();
         SegmentWriter writer = stack.writer().begin(ends);
@@ -38,23 +38,23 @@ final class Output {
         send(flags, sequence, TcpStack.NO_DATA, 0, 0);
     }
 
-    /** How many segments can go as one packet now; 0: they have to wait. */
+    /** Returns how many segments can currently be sent as one packet, or 0 if data must wait. */
     int segments() {
         return stack.outlet().segments();
     }
 
     /**
-     * Sends one segment or several that were not sent before.
+     * Sends new data as one or more segments.
      *
-     * @param offset of the data in the buffer
-     * @param segment the most data of each
+     * @param offset the offset of the data in the buffer
+     * @param segment the maximum segment size, in bytes
      */
     void sendNew(int flags, int sequence, SendBuffer buffer, int offset, int bytes, int segment) {
         int ecn = marks.isOn() ? Ecn.ECT_0 : Ecn.NOT_ECT;
         send(flags | marks.flags(true), ecn, sequence, buffer, offset, bytes, segment);
     }
 
-    /** Sends a segment again, or one without data. */
+    /** Sends a retransmission or a segment without data. */
     void send(int flags, int sequence, SendBuffer buffer, int offset, int bytes) {
         send(flags | marks.flags(false), Ecn.NOT_ECT, sequence, buffer, offset, bytes, bytes);
     }
@@ -62,14 +62,14 @@ final class Output {
     private void send(int flags, int ecn, int sequence, SendBuffer buffer, int offset, int bytes, int segment) {
         SegmentWriter writer = stack.writer().begin(ends).ecn(ecn);
         extensions.write(writer, stack.now());
-        // Blocks above withheld data would make the peer take that data for lost
+        // SACK blocks above withheld data would make the peer consider that data lost.
         if (extensions.isSelective() && bytes == 0 && !receiver.isWithholding()) {
             addBlocks(writer);
         }
         writer.send(ends, flags, sequence, receiver.committed(), receiver.tell(false), buffer, offset, bytes, segment);
     }
 
-    /** Adds a selective acknowledgment of what came twice (RFC 2883) and of what has arrived behind a gap. */
+    /** Adds SACK blocks for duplicate data (D-SACK, RFC 2883) and for out-of-order data. */
     private void addBlocks(SegmentWriter writer) {
         @Nullable Gaps gaps = receiver.gaps();
         int duplicates = receiver.duplicateLeft() == receiver.duplicateRight() ? 0 : 1;

@@ -2,14 +2,14 @@ package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.Memory;
 
-/** Takes the packets that a host sends. */
+/** Receives the packets that a host sends. */
 @FunctionalInterface
 public interface PacketSink {
     /**
-     * Takes a packet.
+     * Accepts one outgoing packet.
      *
-     * @param packet is written anew after the call
-     * @param bytes that belong to it, from its beginning
+     * @param packet the buffer that holds the packet at offset 0; it is reused after the call returns
+     * @param bytes the length of the packet
      */
     void send(Memory packet, int bytes);
 }

@@ -2,9 +2,9 @@ package io.dunlin.tcp;
 
 import java.util.random.RandomGenerator;
 
-/** Ports for programs that do not choose one. */
+/** The range of ephemeral ports. */
 final class Ports {
-    /** As Linux's: below are those that programs choose. */
+    /** The first ephemeral port, which is the Linux default. */
     static final int FIRST = 32_768;
 
     static final int COUNT = 28_232;

@@ -2,7 +2,7 @@ package io.dunlin.tcp;
 
 import java.util.concurrent.TimeUnit;
 
-/** Allows something so many times in a second. */
+/** Limits an event to a fixed number of occurrences per second. */
 final class RateLimit {
     private final int most;
     private long second;
@@ -12,7 +12,7 @@ final class RateLimit {
         this.most = most;
     }
 
-    /** Counts one more time, and says whether it is within the limit. */
+    /** Counts an occurrence, and returns whether it is within the limit. */
     boolean allows(long nowNanos) {
         long current = nowNanos / TimeUnit.SECONDS.toNanos(1);
         count = current == second ? count + 1 : 1;

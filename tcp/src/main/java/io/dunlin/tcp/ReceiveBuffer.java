@@ -2,14 +2,17 @@ package io.dunlin.tcp;
 
 import org.jspecify.annotations.Nullable;
 
-/** Received bytes: those in order are ready to be read, and out-of-order ones wait at their place in the ring. It starts empty and grows as it is filled. */
+/**
+ * The receive buffer of a connection. In-order bytes are readable, and out-of-order bytes are stored at their final
+ * position in the ring. The ring starts empty and grows on demand.
+ */
 final class ReceiveBuffer {
     private byte[] ring = Rings.EMPTY;
     private int first;
     private int size;
     private @Nullable Gaps gaps;
 
-    /** How many bytes can be read. */
+    /** Returns the number of readable bytes. */
     int size() {
         return size;
     }
@@ -18,24 +21,24 @@ final class ReceiveBuffer {
         return ring.length;
     }
 
-    /** The heap taken by everything but the ring, in bytes. */
+    /** Returns the heap used in addition to the ring, in bytes. */
     int overhead() {
         return gaps == null ? 0 : Gaps.MEMORY;
     }
 
-    /** What has arrived behind a gap; null: nothing. */
+    /** Returns the out-of-order ranges, or null if there are none. */
     @Nullable
     Gaps gaps() {
         return gaps == null || gaps.isEmpty() ? null : gaps;
     }
 
     /**
-     * Takes data that has room.
+     * Stores data of a segment. The caller has checked that it fits the window.
      *
-     * @param next the sequence number that is awaited
-     * @param from that of the first byte: not before {@code next}
-     * @param offset of that byte in the segment's data
-     * @return the sequence number that is awaited then
+     * @param next the next expected sequence number
+     * @param from the sequence number of the first byte to store, which is not before {@code next}
+     * @param offset the offset of that byte in the segment's payload
+     * @return the new next expected sequence number
      */
     int put(int next, int from, Segment segment, int offset, int bytes) {
         int ahead = from - next;
@@ -48,7 +51,8 @@ final class ReceiveBuffer {
             }
         }
         if (size + ahead + bytes > ring.length) {
-            resize(ring.length, Rings.capacityFor(size + ahead + bytes)); // with what lies behind gaps
+            // Copy the whole ring, to preserve out-of-order data.
+            resize(ring.length, Rings.capacityFor(size + ahead + bytes));
         }
         int start = first + size + ahead & ring.length - 1;
         int untilEnd = Math.min(bytes, ring.length - start);
@@ -74,7 +78,7 @@ final class ReceiveBuffer {
         first = 0;
     }
 
-    /** Copies up to so many bytes without removing them, and returns how many. */
+    /** Copies up to {@code bytes} bytes without removing them, and returns the number copied. */
     int peek(byte[] into, int at, int bytes) {
         int copied = Math.min(bytes, size);
         if (copied > 0) {
@@ -85,7 +89,7 @@ final class ReceiveBuffer {
         return copied;
     }
 
-    /** Removes the first bytes; at most {@link #size}. */
+    /** Removes the first {@code bytes} bytes, which must not exceed {@link #size}. */
     void skip(int bytes) {
         first = first + bytes & ring.length - 1;
         size -= bytes;
@@ -105,7 +109,7 @@ final class ReceiveBuffer {
         }
     }
 
-    /** Whether its memory is of no use now. */
+    /** Returns whether the ring is allocated but empty, and can therefore be released. */
     boolean isSpare() {
         return size == 0 && gaps() == null && ring.length > 0;
     }

@@ -4,41 +4,48 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving direction of a connection: reorders what arrives, advertises the window, and decides when an acknowledgment is due.
- *
+ * The receiving direction of a connection: reassembles the stream, advertises the window, and decides when an
+ * acknowledgment is due.
  * <pre>
  *      read already | acknowledged, unread | provisional | window    | retracted
  *              position()              committed        next        edge     promised
  * </pre>
- *
- * Acknowledged data can never be given back, and nobody knows in advance which reader will stall. So while the {@link BufferBudget} is under pressure, data is acknowledged only as it is
- * read, and is provisional until then. A reader that keeps up gets a full window. When one stalls, its provisional data is {@linkplain #prune pruned} and its window is closed; the peer
- * still has that data, and retransmits it when the window reopens. Without pressure, {@code committed} equals {@code next} and {@code edge} equals {@code promised}, as in any TCP.
+ * Acknowledged data can never be discarded, and there is no way to predict which reader will stall. While the
+ * {@link BufferBudget} is under pressure, data is therefore acknowledged only as it is read, and is provisional until
+ * then. A reader that keeps up gets a full window. When a reader stalls, its provisional data is {@linkplain #prune
+ * pruned} and its window is closed; the peer still has that data, and retransmits it when the window reopens. Without
+ * pressure, {@code committed} equals {@code next} and {@code edge} equals {@code promised}, as in any TCP.
  */
 final class Receiver {
-    /** As Linux's shortest: some answer takes the acknowledgment along before that (RFC 9293 section 3.8.6.3 allows 500 ms). */
+    /**
+     * The delayed ACK timeout, equal to the Linux minimum. A reply usually carries the ACK earlier. RFC 9293 section
+     * 3.8.6.3 allows up to 500 ms.
+     */
     private static final long DELAY = TimeUnit.MILLISECONDS.toNanos(40);
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** Unread bytes that are acknowledged even under pressure. Together with one Ethernet-sized segment they fit into the smallest ring. */
+    /**
+     * The number of unread bytes that are acknowledged even under pressure. Together with one Ethernet-sized segment
+     * they fit into the smallest ring.
+     */
     private static final int ALWAYS_COMMITTED = 512;
 
-    /** Windows that a reader has to consume before its window doubles. */
+    /** The number of full windows that a reader must consume before its window doubles. */
     private static final int WINDOWS_PER_RAISE = 2;
 
-    // A pruned window stays in the sender's kernel. So among many stalled connections, windows start smaller and grow
-    // later.
+    // Pruned data stays in the sender's kernel, so windows start smaller and grow later while many connections are
+    // stalled.
     private static final int CAUTIOUS_FIRST_WINDOW = 1 << 15;
     private static final int CAUTIOUS_WINDOWS_PER_RAISE = 32;
 
     private final ReceiveBuffer buffer = new ReceiveBuffer();
     private final BufferBudget budget;
 
-    /** The most that the buffer is to hold, a power of two. It rises while the reader keeps up, and falls under pressure. */
+    /** The size limit of the buffer, a power of two. It rises while the reader keeps up, and falls under pressure. */
     private int limit;
 
-    /** The limit never falls below this, which holds two segments. */
+    /** The lower bound of {@link #limit}, which is enough for two segments. */
     private int minLimit = TcpStack.MIN_BUFFER;
 
     private int committed;
@@ -47,15 +54,18 @@ final class Receiver {
     /** The right edge of the window: data beyond it is dropped. */
     private int edge;
 
-    /** The furthest that the edge has ever been. */
+    /** The highest right edge that was ever advertised. */
     private int promised;
 
-    /** The window stays closed, and nothing more is acknowledged, until the reader has emptied the buffer. */
+    /**
+     * Whether provisional data was discarded. If so, the window stays closed and nothing more is acknowledged until the
+     * reader has emptied the buffer.
+     */
     private boolean isPruned;
 
     private boolean hasRetracted;
 
-    /** The reader has peeked at data that it may be about to skip, so nothing can be pruned. */
+    /** Whether the reader has peeked at data that it may be about to skip, which prevents pruning. */
     private boolean isPeeked;
 
     private int shift;
@@ -65,7 +75,7 @@ final class Receiver {
     private long due = NEVER;
     private int readSinceRaise;
 
-    /** What arrived a second time, to be told once (RFC 2883); empty if both are the same. */
+    /** The range of duplicate data to report once as a D-SACK block (RFC 2883). Equal edges mean that there is none. */
     private int duplicateLeft;
 
     private int duplicateRight;
@@ -77,11 +87,11 @@ final class Receiver {
     }
 
     /**
-     * The other side's SYN has come.
+     * Initializes the receiver from the peer's SYN.
      *
-     * @param next the sequence number that is awaited
-     * @param shift of windows that are told; 0 if the other side does not scale
-     * @param segment the most data that it sends at a time, in bytes
+     * @param next the next expected sequence number
+     * @param shift the scale factor of advertised windows, or 0 if the peer does not support window scaling
+     * @param segment the maximum segment size, in bytes
      */
     void begin(int next, int shift, int segment) {
         this.next = next;
@@ -94,27 +104,27 @@ final class Receiver {
         limit = Math.max(limit, minLimit);
     }
 
-    /** The end of what has arrived in order. */
+    /** Returns the next expected sequence number, which is the end of the in-order data. */
     int next() {
         return next;
     }
 
-    /** The acknowledgment number to send. */
+    /** Returns the acknowledgment number to send. */
     int committed() {
         return committed;
     }
 
-    /** The sequence number of the first unread byte. */
+    /** Returns the sequence number of the first unread byte. */
     int position() {
         return next - buffer.size();
     }
 
-    /** Whether data has arrived that is not to be acknowledged yet. */
+    /** Returns whether there is provisional data, which was received but must not be acknowledged yet. */
     boolean isWithholding() {
         return committed != next;
     }
 
-    /** Whether the peer may have sent data that no longer fits the window. */
+    /** Returns whether the peer may have sent data that no longer fits the window. */
     boolean isRetracted() {
         return isPruned || edge != promised;
     }
@@ -123,12 +133,12 @@ final class Receiver {
         return isPruned;
     }
 
-    /** The window of a SYN that answers none. */
+    /** Returns the window to advertise in an initial SYN. */
     int firstWindow() {
         return Math.min(limit, 0xffff);
     }
 
-    /** Whether a segment may be part of what is awaited (RFC 9293 section 3.10.7.4). */
+    /** Returns whether a segment passes the acceptability test of RFC 9293 section 3.10.7.4. */
     boolean isInWindow(Segment segment) {
         int length = segment.length();
         if (length == 0) {
@@ -140,8 +150,10 @@ final class Receiver {
     }
 
     /**
-     * Whether an empty segment may lie before the window only because the peer numbered it by the edge that it last saw. That edge can be short of what has been accepted: by the rounding of
-     * a scaled window (RFC 7323 section 2.4), or after a retraction. Its acknowledgment has to count, or two such sides would reject each other's forever.
+     * Returns whether an empty segment may lie before the window only because the peer numbered it by the last edge
+     * that it saw. That edge can be behind the accepted data, because of the rounding of a scaled window (RFC 7323
+     * section 2.4) or after a retraction. The segment's acknowledgment must still be processed, or two such endpoints
+     * would reject each other's ACKs forever.
      */
     boolean isBehindStaleEdge(Segment segment) {
         int behind = committed - segment.sequence;
@@ -161,9 +173,9 @@ final class Receiver {
         return duplicateRight;
     }
 
-    // ------------------------------------------------------------------ what arrives
+    // ------------------------------------------------------------------ incoming segments
 
-    /** Takes the data of a segment as far as it lies in the window and there is memory for it. */
+    /** Stores the part of a segment's data that lies within the window and fits the memory budget. */
     void take(Segment segment, long nowNanos) {
         int from = segment.sequence;
         int to = from + segment.dataLength;
@@ -188,12 +200,15 @@ final class Receiver {
         boolean hadGaps = buffer.gaps() != null;
         int before = next;
         next = buffer.put(next, begin, segment, begin - from, bytes);
-        // At once if something is missing or if a gap closes (RFC 5681 section 4.2)
+        // Acknowledge immediately if data is missing or a gap was filled (RFC 5681 section 4.2).
         isImmediate |= hadGaps || next == before || end != to;
         commit(nowNanos);
     }
 
-    /** Returns how many of the needed bytes the ring may hold. If that is fewer, the window is retracted, since more would be dropped too. */
+    /**
+     * Returns how many of the needed bytes the budget allows the ring to hold. If that is fewer, the window is
+     * retracted, because further data would be dropped too.
+     */
     private int affordable(int needed) {
         int held = buffer.capacity();
         int wanted = Rings.capacityFor(needed);
@@ -210,7 +225,7 @@ final class Receiver {
         return granted;
     }
 
-    /** Moves the acknowledgment number as far as the budget allows. */
+    /** Advances the acknowledgment number as far as the budget allows. */
     void commit(long nowNanos) {
         if (isPruned) {
             return;
@@ -219,7 +234,7 @@ final class Receiver {
         commitTo(withholds ? position() + ALWAYS_COMMITTED : next, nowNanos);
     }
 
-    /** Makes all data in order permanent. */
+    /** Commits all in-order data, so that it is acknowledged and can no longer be pruned. */
     void commitAll(long nowNanos) {
         commitTo(next, nowNanos);
     }
@@ -233,7 +248,7 @@ final class Receiver {
         }
     }
 
-    /** The other side has ended, and this is its place. Nothing is being withheld. */
+    /** Consumes the peer's FIN. It must be next in sequence, and no data may be provisional. */
     void takeEnd() {
         committed = ++next;
         edge = Sequence.later(edge, next);
@@ -241,12 +256,12 @@ final class Receiver {
         isImmediate = true;
     }
 
-    /** Has the next acknowledgment go at once. */
+    /** Makes the next acknowledgment due immediately. */
     void acknowledgeAtOnce() {
         isImmediate = true;
     }
 
-    /** Leaves the next acknowledgment to data that is about to go. */
+    /** Delays the next acknowledgment, so that it is piggybacked on data that is about to be sent. */
     void acknowledgeWithData(long nowNanos) {
         isImmediate = false;
         due = nowNanos + DELAY;
@@ -258,16 +273,16 @@ final class Receiver {
         return buffer;
     }
 
-    /** The largest ring that counts as basic memory. */
+    /** Returns the largest ring size that counts as basic memory. */
     int minLimit() {
         return minLimit;
     }
 
     /**
-     * Gives back what memory it can, because the reader has stalled.
+     * Releases as much memory as possible, because the reader has stalled.
      *
-     * <p>One provisional segment is kept. The peer has backed off its retransmission timer by the time the reader continues, and a window update alone does not make Linux retransmit; an
-     * acknowledgment of new data does.
+     * <p>One provisional segment is kept. The peer has backed off its retransmission timer by the time the reader
+     * continues, and a window update alone does not make Linux retransmit; an acknowledgment of new data does.
      */
     void prune(long nowNanos) {
         if (isPruned || isPeeked) {
@@ -275,7 +290,7 @@ final class Receiver {
         }
         commit(nowNanos);
         if (buffer.size() <= minLimit && edge == promised) {
-            commitAll(nowNanos); // nothing is lost and little is held, so the peer need not wait
+            commitAll(nowNanos); // Nothing was lost and little is buffered, so the peer need not wait.
         }
         if (isWithholding()) {
             int position = position();
@@ -301,7 +316,7 @@ final class Receiver {
 
     // ------------------------------------------------------------------ reading
 
-    /** The readable bytes that cannot be pruned. It is 0 only if there are none at all. */
+    /** Returns the number of readable bytes that cannot be pruned. It is 0 only if nothing is readable. */
     int available() {
         return isPruned ? buffer.size() : buffer.size() - (next - committed);
     }
@@ -327,7 +342,7 @@ final class Receiver {
         adjustLimit(taken);
         int opened = position() + limit - edge;
         if (!isPruned && opened >= Math.min(limit / 2, 4 * segment) && edge - next < limit / 2) {
-            isImmediate = true; // the other side may be waiting for room
+            isImmediate = true; // The peer may be waiting for a window update.
         }
     }
 
@@ -359,10 +374,11 @@ final class Receiver {
     }
 
     /**
-     * Returns the window for the next segment that goes out, which acknowledges {@link #committed}. It is rounded down: rounding up would move the edge with every acknowledgment, and let a peer
-     * fill the buffer without bound (RFC 7323 section 2.4).
+     * Returns the window for the next outgoing segment, which acknowledges {@link #committed}. The window is rounded
+     * down, because rounding up would move the edge with every acknowledgment and let a peer fill the buffer without
+     * bound (RFC 7323 section 2.4).
      *
-     * @param isSyn its window is not scaled
+     * @param isSyn whether the segment is a SYN, whose window is not scaled
      */
     int tell(boolean isSyn) {
         unacknowledged = 0;
@@ -373,14 +389,15 @@ final class Receiver {
         }
         int unit = isSyn ? 0 : shift;
         int wanted = committed + Math.min(position() + limit - committed, 0xffff << unit);
-        if (wanted - edge >= Math.min(limit / 2, segment)) { // not by a few bytes (RFC 9293 section 3.8.6.2.2)
+        // Avoid the silly window syndrome (RFC 9293 section 3.8.6.2.2).
+        if (wanted - edge >= Math.min(limit / 2, segment)) {
             edge = wanted;
             promised = Sequence.later(promised, edge);
         }
         return Math.min(0xffff, edge - committed >>> unit);
     }
 
-    /** The duplicate has been told. */
+    /** Clears the duplicate range after it has been reported. */
     void forgetDuplicate() {
         duplicateLeft = duplicateRight;
     }

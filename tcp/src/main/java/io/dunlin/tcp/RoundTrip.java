@@ -2,12 +2,15 @@ package io.dunlin.tcp;
 
 import java.util.concurrent.TimeUnit;
 
-/** How long an answer takes, and how long to wait for one (RFC 6298). */
+/** Estimates the round-trip time and computes the retransmission timeout (RFC 6298). */
 final class RoundTrip {
-    /** RFC 6298 says one second, and Linux's tcp(7) lives with this one (TCP_RTO_MIN): probes come earlier anyway. */
+    /**
+     * The minimum retransmission timeout, equal to Linux's TCP_RTO_MIN. RFC 6298 specifies one second. Tail loss probes
+     * fire earlier in any case.
+     */
     private static final long LEAST = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Linux's TCP_RTO_MAX. */
+    /** The maximum retransmission timeout, equal to Linux's TCP_RTO_MAX. */
     private static final long MOST = TimeUnit.SECONDS.toNanos(120);
 
     private static final long FIRST = TimeUnit.SECONDS.toNanos(1);
@@ -20,10 +23,10 @@ final class RoundTrip {
     private long timeout = FIRST;
     private int backoff;
 
-    /** In quarters of the shortest round trip. */
+    /** The reordering window, in quarters of the minimum RTT. */
     private int patience = 1;
 
-    /** Takes a measured time, in nanoseconds. */
+    /** Updates the estimate with an RTT sample, in nanoseconds. */
     void measure(long nanos) {
         long time = Math.max(1, nanos);
         least = Math.min(least, time);
@@ -46,22 +49,22 @@ final class RoundTrip {
         return smoothed;
     }
 
-    /** The shortest so far; 0: none was measured. */
+    /** Returns the minimum RTT observed, or 0 if there is no sample yet. */
     long least() {
         return least == Long.MAX_VALUE ? 0 : least;
     }
 
-    /** How long a segment may be late that was only overtaken (RFC 8985 section 6.2). */
+    /** Returns the reordering window: how late a segment may be before it counts as lost (RFC 8985 section 6.2). */
     long patience() {
         return Math.min(patience * least() / 4, smoothed);
     }
 
-    /** A segment was late for longer. */
+    /** Widens the reordering window after a spurious retransmission. */
     void raisePatience() {
         patience = Math.min(patience + 1, MOST_PATIENCE);
     }
 
-    /** How long to wait for an acknowledgment; twice as long after each time that none came (RFC 6298 section 5.5). */
+    /** Returns the retransmission timeout, which doubles each time it expires (RFC 6298 section 5.5). */
     long timeout() {
         return Math.min(MOST, timeout << Math.min(backoff, MOST_SHIFT));
     }
@@ -70,7 +73,7 @@ final class RoundTrip {
         backoff++;
     }
 
-    /** Something new has arrived. */
+    /** Resets the exponential backoff, because new data was acknowledged. */
     void forgetBackoff() {
         backoff = 0;
     }

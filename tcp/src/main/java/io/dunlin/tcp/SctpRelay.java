@@ -13,31 +13,32 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Passes on SCTP packets (RFC 9260) between hosts that have SCTP, which this one has not. A {@link UdpFlow} from here carries whole packets, from their SCTP header on. Each gets the flow's ports,
- * and what it says about other addresses of its sender is {@linkplain SctpPacket#lead taken out}. One thread at a time calls it and all that it gives.
+ * Relays SCTP packets (RFC 9260) between other hosts, without implementing SCTP itself. Its {@link UdpFlow}s carry
+ * whole packets, starting at the SCTP header. Each packet gets the ports of its flow, and any additional addresses that
+ * its sender advertises are {@linkplain SctpPacket#lead removed}. Neither the relay nor its flows are thread-safe.
  */
 public final class SctpRelay extends Flows {
     private static final int HOP_LIMIT = 64;
 
-    /** What an IP packet has room for. */
+    /** The maximum length of an IP packet, in bytes. */
     private static final int MOST_BYTES = 65_535;
 
     private final int mtu;
     private final Fragmenter fragmenter;
     private final Consumer<ByteBuffer> sink;
 
-    /** Where packets are written, seen in two ways. */
+    /** The output buffer. {@code packet} is another view of the same bytes. */
     private final ByteBuffer bytes;
 
     private final Memory packet;
 
     /**
-     * Makes the relay of a host.
+     * Creates the relay of a host.
      *
-     * @param addresses its own
-     * @param mtu the largest packet that it sends, in bytes: longer ones are cut into fragments
-     * @param random nobody else can guess its numbers
-     * @param sink takes packets, each of which is written anew after the call
+     * @param addresses the host's addresses
+     * @param mtu the maximum packet size in bytes; longer packets are fragmented
+     * @param random a source of unpredictable numbers
+     * @param sink receives the outgoing packets; the buffer is reused after each call
      */
     public SctpRelay(List<IpAddress> addresses, int mtu, RandomGenerator random, Consumer<ByteBuffer> sink) {
         super(addresses, random);
@@ -53,12 +54,16 @@ public final class SctpRelay extends Flows {
         return false;
     }
 
-    /** @param data {@linkplain SctpPacket#isRight right}; it is changed */
+    /**
+     * Sends an SCTP packet with the flow's ports.
+     *
+     * @param data a {@linkplain SctpPacket#isRight valid} SCTP packet, which is modified in place
+     */
     @Override
     boolean send(Ends ends, ByteBuffer data) {
         int length = data.remaining();
         if (length > MOST_BYTES - IpHeader.length(ends.remote())) {
-            return false; // it came by IPv4, whose header is shorter
+            return false; // The packet arrived over IPv4, whose shorter header allows a longer payload.
         }
         SctpPacket.lead(data, ends.localPort(), ends.remotePort());
         if (IpHeader.length(ends.remote()) + length > mtu) {
@@ -71,7 +76,7 @@ public final class SctpRelay extends Flows {
         return true;
     }
 
-    /** Takes a packet. One that is damaged, or of no flow, is passed over. */
+    /** Processes a received packet. A packet that is malformed or belongs to no flow is ignored. */
     public void take(Memory arrived, int bytes) {
         int at = Transport.at(arrived, bytes);
         if (at != 0 && Transport.protocol(arrived, 0) == IpProtocol.SCTP && bytes - at >= SctpPacket.LENGTH) {

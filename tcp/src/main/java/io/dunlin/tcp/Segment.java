@@ -6,7 +6,7 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
-/** A segment that came in. Used again for each. */
+/** A parsed incoming segment. Mutable, and reused for every segment. */
 final class Segment {
     private static final int WINDOW = 14;
 
@@ -16,27 +16,27 @@ final class Segment {
     int acknowledgment;
     int flags;
 
-    /** As the header has it: not scaled. */
+    /** The unscaled window field of the header. */
     int window;
 
-    /** Whether a router on the way was congested. */
+    /** Whether a router set the ECN Congestion Experienced mark. */
     boolean isMarked;
 
     int sourcePort;
     int destinationPort;
     int dataLength;
 
-    /** Where its data lies: in one piece, or in several of the same length but for the last. */
+    /** The offsets of the payload pieces. A coalesced packet has several, all of the same length except the last. */
     private final int[] pieces = new int[PacketBatch.MAX_SEGMENTS];
 
     private int pieceLength;
 
     /**
-     * Takes a segment apart.
+     * Parses a segment.
      *
-     * @param at where its header begins
-     * @param length of header and data
-     * @return false if it is none
+     * @param at the offset of the TCP header
+     * @param length the length of the header and the payload
+     * @return false if the segment is malformed
      */
     boolean read(Memory bytes, int at, int length) {
         if (!TcpHeader.checkLength(length)) {
@@ -61,10 +61,10 @@ final class Segment {
     }
 
     /**
-     * Takes a packet apart that may be {@linkplain PacketBatch#join joined} from several.
+     * Parses a packet that may have been {@linkplain PacketBatch#join coalesced} from several segments.
      *
-     * @param at where its TCP header begins
-     * @return false if it is damaged
+     * @param at the offset of the TCP header
+     * @return false if the packet is malformed or has a bad checksum
      */
     boolean read(PacketBatch batch, int index, int at) {
         Memory memory = batch.memory();
@@ -87,7 +87,7 @@ final class Segment {
                 + InternetChecksum.sum(packet, at, length));
     }
 
-    /** Copies data that lies {@code offset} behind its first byte. */
+    /** Copies part of the payload, starting at {@code offset}. */
     void copyTo(int offset, byte[] into, int at, int bytes) {
         int piece = pieceLength == 0 ? 0 : offset / pieceLength;
         int from = offset - piece * pieceLength;
@@ -105,7 +105,7 @@ final class Segment {
         return (flags & flag) != 0;
     }
 
-    /** In sequence numbers: SYN and FIN take one each. */
+    /** Returns the length in sequence numbers, counting SYN and FIN as one each. */
     int length() {
         return dataLength + (has(TcpHeader.FLAG_SYN) ? 1 : 0) + (has(TcpHeader.FLAG_FIN) ? 1 : 0);
     }

@@ -3,25 +3,28 @@ package io.dunlin.tcp;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
-/** The options of a segment that came in: MSS (RFC 9293 section 3.7.1), window scale and timestamps (RFC 7323), and SACK (RFC 2018). Used again for each segment. */
+/**
+ * The parsed options of an incoming segment: MSS (RFC 9293 section 3.7.1), window scale and timestamps (RFC 7323), and
+ * SACK (RFC 2018). Mutable, and reused for every segment.
+ */
 final class SegmentOptions {
     static final int WINDOW_SCALE = 3;
     static final int SACK_PERMITTED = 4;
     static final int SACK = 5;
     static final int TIMESTAMPS = 8;
 
-    /** As many as fit beside nothing else. */
+    /** The number of SACK blocks that fit into a header without other options. */
     private static final int MOST_BLOCKS = 4;
 
-    /** RFC 7323 section 2.3: a larger shift counts as this one. */
+    /** The maximum window scale. Larger values are clamped to it (RFC 7323 section 2.3). */
     private static final int MOST_SHIFT = 14;
 
     private static final int BLOCK_BYTES = 8;
 
-    /** 0: not there. */
+    /** The MSS, or 0 if the option is absent. */
     int maximumSegment;
 
-    /** -1: not there. */
+    /** The window scale, or -1 if the option is absent. */
     int windowShift;
 
     boolean isSackPermitted;
@@ -33,10 +36,10 @@ final class SegmentOptions {
     final int[] right = new int[MOST_BLOCKS];
 
     /**
-     * Reads the options up to the first that cannot be.
+     * Parses the options, and stops at the first malformed one.
      *
-     * @param at the header's start
-     * @param headerLength with options; all of it is there
+     * @param at the offset of the TCP header
+     * @param headerLength the header length including options, already checked against the packet's length
      */
     void read(Memory packet, int at, int headerLength) {
         maximumSegment = 0;
@@ -84,7 +87,7 @@ final class SegmentOptions {
                 }
             }
             default -> {
-                // of another RFC: passed over (RFC 9293 section 3.2)
+                // Unknown options are ignored (RFC 9293 section 3.2).
             }
         }
     }

@@ -2,15 +2,15 @@ package io.dunlin.tcp;
 
 import java.util.concurrent.TimeUnit;
 
-/** The most data that a connection sends in one segment: what the other side takes, or less where the path is narrower. */
+/** The effective maximum segment size of a connection: the peer's MSS, or less if the path MTU is smaller. */
 final class SegmentSize {
-    /** Passes on any path that IPv6 may take, as tcp_base_mss of Linux. */
+    /** The fallback size, which fits every IPv6 path and equals Linux's tcp_base_mss. */
     private static final int SAFE = 1024;
 
-    /** After so many timeouts in a row long packets may be lost on the way without a word (RFC 4821 section 7.7). */
+    /** The number of consecutive timeouts after which a path MTU black hole is assumed (RFC 4821 section 7.7). */
     private static final int BLACK_HOLE = 3;
 
-    /** So long a narrow path is remembered: another one may be wider (RFC 8899 section 5.1.1). */
+    /** How long a reduced size is kept before the full size is tried again (RFC 8899 section 5.1.1). */
     private static final long MEMORY = TimeUnit.MINUTES.toNanos(10);
 
     private int most;
@@ -26,7 +26,7 @@ final class SegmentSize {
         return bytes;
     }
 
-    /** A router has said what the path takes. Returns whether that is less than before. */
+    /** Lowers the size to fit a smaller path MTU. Returns whether the size changed. */
     boolean narrow(int smaller, long nowNanos) {
         if (smaller >= bytes) {
             return false;
@@ -36,12 +36,14 @@ final class SegmentSize {
         return true;
     }
 
-    /** Nothing has arrived, for the {@code retries}-th time. Returns whether segments are smaller from now on. */
+    /**
+     * Applies black hole detection after {@code retries} consecutive timeouts. Returns whether the size was reduced.
+     */
     boolean timedOut(int retries, long nowNanos) {
         return retries == BLACK_HOLE && narrow(SAFE, nowNanos);
     }
 
-    /** Returns whether segments may be as large as at first again. */
+    /** Restores the original size if the reduction has expired. Returns whether the size changed. */
     boolean widen(long nowNanos) {
         if (bytes == most || nowNanos - narrowedAt < MEMORY) {
             return false;

@@ -7,7 +7,7 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
-/** Writes packets where their {@link Outlet} wants them. */
+/** Writes TCP packets directly into the memory of an {@link Outlet}. */
 final class SegmentWriter {
     private static final int HOP_LIMIT = 64;
     private static final int WINDOW = 14;
@@ -23,7 +23,7 @@ final class SegmentWriter {
         this.outlet = outlet;
     }
 
-    /** Begins with the options. */
+    /** Starts a packet, and positions the writer at the TCP options. */
     SegmentWriter begin(Ends ends) {
         packet = outlet.memory();
         start = outlet.start();
@@ -32,7 +32,7 @@ final class SegmentWriter {
         return this;
     }
 
-    /** Sets what routers are told of congestion, as in {@link Ecn}. */
+    /** Sets the ECN field of the IP header to one of the values in {@link Ecn}. */
     SegmentWriter ecn(int field) {
         ecn = field;
         return this;
@@ -55,7 +55,7 @@ final class SegmentWriter {
         return this;
     }
 
-    /** Ends the header, and sends one segment with these bytes of a buffer. */
+    /** Completes the headers, and sends one segment with the given bytes of a buffer. */
     void send(
             Ends ends,
             int flags,
@@ -69,9 +69,9 @@ final class SegmentWriter {
     }
 
     /**
-     * The same with as many segments as it takes.
+     * Completes the headers, and sends the given bytes as a GSO packet if they exceed one segment.
      *
-     * @param segment the most data of one
+     * @param segment the maximum segment size, in bytes
      */
     void send(
             Ends ends,
@@ -86,7 +86,7 @@ final class SegmentWriter {
         int tcp = start + IpHeader.length(ends.local());
         int headerLength = at - tcp;
         if (at - start > MOST_HEADERS || (headerLength & 3) != 0) {
-            throw new IllegalStateException("a TCP header of " + headerLength + " bytes");
+            throw new IllegalStateException("invalid TCP header length of " + headerLength + " bytes");
         }
         int length = headerLength + bytes;
         data.copyTo(offset, packet, at, bytes);

@@ -2,14 +2,20 @@ package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.Memory;
 
-/** Bytes that are to be sent, and those that were sent and may have to be again. It begins empty, and grows as it is filled. */
+/**
+ * The send buffer of a connection, which holds unsent and unacknowledged bytes. It starts empty and grows on demand.
+ */
 final class SendBuffer {
     private final int limit;
     private byte[] ring = Rings.EMPTY;
     private int first;
     private int size;
 
-    /** @param limit the most that it holds, in bytes: a power of two */
+    /**
+     * Creates an empty buffer.
+     *
+     * @param limit the maximum size in bytes, a power of two
+     */
     SendBuffer(int limit) {
         this.limit = limit;
     }
@@ -22,7 +28,7 @@ final class SendBuffer {
         return limit - size;
     }
 
-    /** Takes as many bytes as there is room for, and returns how many. */
+    /** Appends as many bytes as fit, and returns their number. */
     int write(byte[] from, int at, int bytes) {
         int taken = Math.min(bytes, room());
         if (taken > 0) {
@@ -56,7 +62,7 @@ final class SendBuffer {
         first = 0;
     }
 
-    /** Copies bytes that lie {@code offset} behind the first one. */
+    /** Copies bytes into a packet, starting {@code offset} bytes into the buffer. */
     void copyTo(int offset, Memory packet, int at, int bytes) {
         if (bytes > 0) {
             int start = first + offset & ring.length - 1;
@@ -66,13 +72,13 @@ final class SendBuffer {
         }
     }
 
-    /** Forgets the first bytes: they have arrived. */
+    /** Removes the first bytes, which have been acknowledged. */
     void drop(int bytes) {
         size -= bytes;
         first = ring.length == 0 ? 0 : first + bytes & ring.length - 1;
     }
 
-    /** Whether its memory is of no use now. */
+    /** Returns whether the ring is allocated but empty, and can therefore be released. */
     boolean isSpare() {
         return size == 0 && ring.length > 0;
     }

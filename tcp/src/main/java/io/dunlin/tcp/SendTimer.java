@@ -1,24 +1,27 @@
 package io.dunlin.tcp;
 
-/** When a {@link Sender} does something unasked, and what. */
+/** The single timer of a {@link Sender}, with its deadline and purpose. */
 final class SendTimer {
     private static final long NEVER = Long.MAX_VALUE;
 
     private Reason reason = Reason.NOTHING;
     private long due = NEVER;
 
-    /** What it waits for. */
+    /** The purpose of the timer. */
     enum Reason {
         NOTHING,
-        /** Nothing has arrived for too long (RFC 6298). */
+        /** The retransmission timeout (RFC 6298). */
         TIMEOUT,
-        /** A tail may be lost: one more segment has the other side say so (RFC 8985 section 7). */
+        /** The tail loss probe timeout (RFC 8985 section 7). */
         PROBE,
-        /** A segment may only have been overtaken (RFC 8985 section 6.3). */
+        /** The RACK reordering timer, for a segment that may only have been reordered (RFC 8985 section 6.3). */
         REORDERING,
-        /** The other side has no room (RFC 9293 section 3.8.6.1). */
+        /** The persist timer, which probes a zero window (RFC 9293 section 3.8.6.1). */
         ROOM,
-        /** The window is open, but too small to be worth a segment: what fits is sent after all (RFC 9293 section 3.8.6.2.1, rule 4). */
+        /**
+         * The override timeout of silly window avoidance, after which data is sent into a small window anyway (RFC 9293
+         * section 3.8.6.2.1, rule 4).
+         */
         OVERRIDE
     }
 
@@ -35,7 +38,7 @@ final class SendTimer {
         return this.reason == reason;
     }
 
-    /** Whether it waits for the peer's window, not for an acknowledgment. */
+    /** Returns whether the timer is waiting for the peer's window rather than for an acknowledgment. */
     boolean isForWindow() {
         return reason == Reason.ROOM || reason == Reason.OVERRIDE;
     }
@@ -44,7 +47,7 @@ final class SendTimer {
         return due;
     }
 
-    /** Returns what is due now, once. */
+    /** Clears the timer and returns its purpose if it has expired. Otherwise returns {@code NOTHING}. */
     Reason take(long nowNanos) {
         if (nowNanos < due) {
             return Reason.NOTHING;

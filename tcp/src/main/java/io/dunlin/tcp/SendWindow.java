@@ -1,6 +1,9 @@
 package io.dunlin.tcp;
 
-/** How much the other side takes, as the newest segment says (SND.WND, WL1 and WL2 of RFC 9293 section 3.3.1). */
+/**
+ * The peer's receive window, as advertised by its most recent segment (SND.WND, SND.WL1 and SND.WL2 in RFC 9293 section
+ * 3.3.1).
+ */
 final class SendWindow {
     private int shift;
     private int bytes;
@@ -8,13 +11,13 @@ final class SendWindow {
     private int sequence;
     private int acknowledgment;
 
-    /** Takes the window of the other side's SYN, which is not scaled (RFC 7323 section 2.2). */
+    /** Initializes the window from the peer's SYN, in which it is not scaled (RFC 7323 section 2.2). */
     void begin(Segment syn) {
         shift = Math.max(0, syn.options.windowShift);
         set(syn, syn.window);
     }
 
-    /** Takes the window of a segment, unless an earlier one was newer. */
+    /** Updates the window from a segment, unless the segment is older than the last update. */
     void take(Segment segment) {
         if (Sequence.isBefore(sequence, segment.sequence)
                 || Sequence.isAfter(segment.acknowledgment, acknowledgment)
@@ -23,7 +26,10 @@ final class SendWindow {
         }
     }
 
-    /** Lets the next segment count even if its sequence number is lower, as it is after this side has retracted its own window. */
+    /**
+     * Allows the next segment to update the window even if its sequence number is lower, as happens after this side has
+     * retracted its own window.
+     */
     void rewind(int toSequence) {
         sequence = toSequence;
     }
@@ -39,7 +45,7 @@ final class SendWindow {
         return bytes;
     }
 
-    /** The widest so far. */
+    /** Returns the largest window that the peer has advertised. */
     int widest() {
         return widest;
     }

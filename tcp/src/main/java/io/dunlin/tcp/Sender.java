@@ -4,15 +4,24 @@ import io.dunlin.tcp.SendTimer.Reason;
 import io.dunlin.vxlan.wire.TcpHeader;
 import java.util.concurrent.TimeUnit;
 
-/** One direction of a connection: sends what is written, as fast as the other side and the path take it, and again what was lost. */
+/**
+ * The sending direction of a connection: transmits data as fast as flow control and congestion control allow, and
+ * retransmits lost segments.
+ */
 final class Sender {
-    /** After so many timeouts in a row the other side is held for gone: about a quarter of an hour, as tcp_retries2 of Linux. */
+    /**
+     * The number of consecutive timeouts after which the connection fails. That takes about 15 minutes, as with Linux's
+     * tcp_retries2.
+     */
     private static final int MOST_RETRIES = 15;
 
-    /** The same before there is a connection: about two minutes, as tcp_syn_retries of Linux. */
+    /**
+     * The number of SYN retransmissions after which a handshake fails. That takes about two minutes, as with Linux's
+     * tcp_syn_retries.
+     */
     private static final int MOST_SYN_RETRIES = 6;
 
-    /** How long a receiver may keep an acknowledgment to itself (RFC 8985 section 7.2). */
+    /** The longest time for which a receiver is assumed to delay an ACK (RFC 8985 section 7.2). */
     private static final long LONGEST_DELAY = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final int ENOUGH_BEHIND_GAP = 3;
@@ -20,7 +29,10 @@ final class Sender {
     /** The upper end of the range that RFC 9293 section 3.8.6.2.1 recommends. */
     private static final long MAX_OVERRIDE_TIMEOUT = TimeUnit.SECONDS.toNanos(1);
 
-    /** Under pressure, writing pauses while the segments in flight are smaller than this on average, since tracking them takes more memory than their data. */
+    /**
+     * The minimum average size of the segments in flight. Under pressure, writing pauses below it, because tracking the
+     * segments takes more memory than their data.
+     */
     private static final int MIN_AVERAGE_SEGMENT = 32;
 
     private final Output output;
@@ -43,7 +55,7 @@ final class Sender {
     private boolean isEndSent;
     private boolean hasSelective;
 
-    /** Until this has arrived, further losses are of the same round. */
+    /** The recovery point. Losses detected before it is acknowledged belong to the same congestion event. */
     private int roundEnd;
 
     private boolean isInRound;
@@ -61,9 +73,9 @@ final class Sender {
         this.budget = budget;
     }
 
-    // ------------------------------------------------------------------ how it begins
+    // ------------------------------------------------------------------ handshake
 
-    /** Sends a SYN with this number. */
+    /** Sends a SYN with the given initial sequence number. */
     void begin(int initial, long nowNanos) {
         unacknowledged = initial;
         next = initial + 1;
@@ -74,10 +86,10 @@ final class Sender {
     }
 
     /**
-     * The SYN has arrived: data may follow.
+     * Completes the handshake after the SYN was acknowledged, so that data can be sent.
      *
-     * @param segment the most data of one segment, in bytes
-     * @param isSelective whether the other side says what has arrived behind a gap
+     * @param segment the maximum segment size, in bytes
+     * @param isSelective whether SACK was negotiated
      */
     void established(int segment, boolean isSelective, long nowNanos) {
         size.begin(segment);
@@ -93,19 +105,22 @@ final class Sender {
         timer.clear();
     }
 
-    // ------------------------------------------------------------------ what is asked for
+    // ------------------------------------------------------------------ application calls
 
-    /** Takes bytes without asking the budget: the caller has checked {@link #room}. */
+    /** Buffers bytes without consulting the budget, because the caller has checked {@link #room}. */
     int write(byte[] from, int at, int bytes) {
         return isEnding ? 0 : buffer.write(from, at, bytes);
     }
 
-    /** How many more bytes the buffer may take. */
+    /** Returns how many more bytes may be buffered. */
     int room() {
         return Math.max(0, limit() - buffer.size());
     }
 
-    /** Written data cannot be given back. So under pressure the buffer takes little more than the peer's window, and a peer that stops reading leaves it almost empty. */
+    /**
+     * Returns the current size limit of the buffer. Written data cannot be discarded, so under pressure the buffer
+     * accepts little more than the peer's window, and stays almost empty if the peer stops reading.
+     */
     private int limit() {
         int held = buffer.capacity();
         int share = Math.clamp(budget.share(held), TcpStack.MIN_BUFFER, TcpStack.SEND_BUFFER);
@@ -127,7 +142,7 @@ final class Sender {
         return flight.memory();
     }
 
-    /** Gives back the memory that the buffered data does not need. */
+    /** Releases the memory that the buffered data does not need. */
     void trim() {
         buffer.shrinkTo(0);
         releaseMemory();
@@ -146,12 +161,12 @@ final class Sender {
         }
     }
 
-    /** Sends small segments at once, and does not wait for a full one (TCP_NODELAY). */
+    /** Sets whether Nagle's algorithm is disabled (TCP_NODELAY). */
     void immediate(boolean isSo) {
         isImmediate = isSo;
     }
 
-    /** Nothing is written after this. */
+    /** Closes the sending direction. A FIN follows the buffered data. */
     void end() {
         isEnding = true;
     }
@@ -172,12 +187,12 @@ final class Sender {
         return window;
     }
 
-    /** Whether something could go if this host had room for it. */
+    /** Returns whether data is ready to be sent but the outlet is full. */
     boolean isAwaitingOutlet() {
         return isAwaitingOutlet;
     }
 
-    /** The path carries only so much data in one segment. */
+    /** Reduces the segment size to fit a smaller path MTU, and retransmits the outstanding data. */
     void shrink(int smaller, long nowNanos) {
         if (size.narrow(smaller, nowNanos)) {
             recut(nowNanos);
@@ -192,7 +207,7 @@ final class Sender {
 
     // ------------------------------------------------------------------ sending
 
-    /** Sends what may be sent now. */
+    /** Sends as much as the windows and the outlet currently allow. */
     void transmit(long nowNanos) {
         if (flight.isEmpty() && lastSent > 0 && nowNanos - lastSent > trip.timeout()) {
             cubic.idled();
@@ -234,7 +249,7 @@ final class Sender {
         return true;
     }
 
-    /** The bytes of as many full segments as may go now, one at least. */
+    /** Returns the total length of the full segments that may be sent now, which is at least one segment. */
     private int whole(int most) {
         int open = Math.min(unsent(), unacknowledged + window.bytes() - next);
         int free = cubic.window() - flight.underWay();
@@ -245,7 +260,7 @@ final class Sender {
         return isEndSent ? 0 : buffer.size() - (next - unacknowledged);
     }
 
-    /** The bytes of the next new segment; 0: it has to wait, or there is none. */
+    /** Returns the length of the next new segment, or 0 if there is none or it must wait. */
     private int nextBytes() {
         int unsent = unsent();
         int open = unacknowledged + window.bytes() - next;
@@ -253,7 +268,7 @@ final class Sender {
         if (bytes <= 0) {
             return 0;
         }
-        // Small segments wait for company (RFC 9293 sections 3.7.4 and 3.8.6.2.1)
+        // Nagle's algorithm and silly window avoidance delay small segments (RFC 9293 sections 3.7.4 and 3.8.6.2.1).
         boolean isWorthIt = bytes == size.bytes()
                 || bytes == unsent && (isImmediate || isEnding || flight.isEmpty())
                 || 2 * bytes >= window.widest()
@@ -300,12 +315,12 @@ final class Sender {
         flight.sentAgain(index, nowNanos);
     }
 
-    // ------------------------------------------------------------------ what arrives
+    // ------------------------------------------------------------------ incoming acknowledgments
 
     /**
-     * Takes an acknowledgment that is no newer than what was sent.
+     * Processes an acknowledgment, which must not cover data that was never sent.
      *
-     * @return whether it is of something new
+     * @return whether it acknowledges new data
      */
     boolean acknowledge(Segment answer, long nowNanos) {
         int acknowledged = answer.acknowledgment;
@@ -322,7 +337,7 @@ final class Sender {
         boolean isDuplicate = hasSelective
                 && flight.acknowledge(answer.options, unacknowledged, next, nowNanos, trip.least(), delivery);
         if (isDuplicate) {
-            trip.raisePatience(); // a segment was only late, and went twice
+            trip.raisePatience(); // The retransmission was spurious: the segment was only reordered.
         }
         if (delivery.time > 0) {
             trip.measure(delivery.time);
@@ -351,7 +366,10 @@ final class Sender {
         return isNew;
     }
 
-    /** A ring of twice the share is tolerated, so that a share that hovers at a boundary causes no copying. */
+    /**
+     * Shrinks the ring if it far exceeds its share. Twice the share is tolerated, so that a share that hovers at a
+     * boundary causes no copying.
+     */
     private void shrinkToShare() {
         int held = buffer.capacity();
         if (held > TcpStack.MIN_BUFFER && buffer.size() <= held / 4 && budget.share(held) <= held / 4) {
@@ -359,7 +377,10 @@ final class Sender {
         }
     }
 
-    /** Returns how long to wait for segments that may only have been overtaken; 0: for none. */
+    /**
+     * Runs RACK loss detection. Returns how long to wait for segments that may only have been reordered, or 0 if there
+     * are none.
+     */
     private long findLost(long nowNanos) {
         if (delivery.newestSent < 0 || flight.isEmpty()) {
             return 0;
@@ -382,7 +403,7 @@ final class Sender {
         roundEnd = next;
     }
 
-    // ------------------------------------------------------------------ time
+    // ------------------------------------------------------------------ timers
 
     long due() {
         return timer.due();
@@ -412,9 +433,9 @@ final class Sender {
     }
 
     /**
-     * Does what is due.
+     * Handles the timer if it has expired.
      *
-     * @return false if the other side has not answered for so long that it is held for gone
+     * @return false if the retransmission limit is exceeded, so that the connection must fail
      */
     boolean tick(long nowNanos) {
         switch (timer.take(nowNanos)) {
@@ -441,7 +462,8 @@ final class Sender {
                 if (++retries > MOST_RETRIES) {
                     return false;
                 }
-                // A number that has arrived before, which everybody has to answer (RFC 9293 section 3.10.7.4)
+                // A zero window probe uses an old sequence number, which the peer must acknowledge (RFC 9293 section
+                // 3.10.7.4).
                 output.send(TcpHeader.FLAG_ACK, unacknowledged - 1);
                 trip.backOff();
                 timer.set(Reason.ROOM, nowNanos + trip.timeout());
@@ -488,9 +510,9 @@ final class Sender {
         probe.sent(bytes == 0, next);
     }
 
-    /** The other side is there: what waits for room may wait on. */
+    /** Records that the peer is alive, so that waiting for its window does not time out the connection. */
     void heard() {
-        // A window may have shrunk below what is under way (RFC 9293 section 3.8.6)
+        // The window may have shrunk below the data in flight (RFC 9293 section 3.8.6).
         boolean isBeyondWindow = !flight.isEmpty() && Sequence.isAfter(flight.end(0), unacknowledged + window.bytes());
         if (timer.isForWindow() || isBeyondWindow) {
             retries = 0;

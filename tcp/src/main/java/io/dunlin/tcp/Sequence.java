@@ -1,6 +1,6 @@
 package io.dunlin.tcp;
 
-/** Sequence numbers (RFC 9293 section 3.4) go round after 32 bits, so only differences count. */
+/** Compares sequence numbers modulo 2^32 (RFC 9293 section 3.4). */
 final class Sequence {
     private Sequence() {}
 

@@ -4,7 +4,7 @@ import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
-/** Hands over whole packets, one at a time out of the same memory. */
+/** An outlet that passes single segments with complete checksums to a {@link PacketSink}, reusing one buffer. */
 final class SingleOutlet implements Outlet {
     private static final int MOST_BYTES = 65_535;
 

@@ -2,7 +2,9 @@ package io.dunlin.tcp;
 
 import java.util.concurrent.TimeUnit;
 
-/** Ends slow start before it loses packets: when answers take longer from one round to the next (HyStart++, RFC 9406). */
+/**
+ * Exits slow start before packets are lost, when the RTT increases from one round to the next (HyStart++, RFC 9406).
+ */
 final class SlowStartExit {
     private static final long LEAST_RISE = TimeUnit.MILLISECONDS.toNanos(4);
     private static final long MOST_RISE = TimeUnit.MILLISECONDS.toNanos(16);
@@ -16,12 +18,12 @@ final class SlowStartExit {
     private long now = Long.MAX_VALUE;
     private int samples;
 
-    /** Rounds that are left of the slower growth; 0: it has not begun. */
+    /** The remaining rounds of Conservative Slow Start, or 0 outside that phase. */
     private int slowerRounds;
 
     private long baseline;
 
-    /** Begins anew, with the next slow start. */
+    /** Resets the state for the next slow start. */
     void reset() {
         isBegun = false;
         before = Long.MAX_VALUE;
@@ -30,11 +32,12 @@ final class SlowStartExit {
     }
 
     /**
-     * Says by which part of what has arrived the window is to grow: 1, 4 for a quarter, or 0 if slow start is over.
+     * Returns the divisor of the window's growth: 1 in slow start, 4 in Conservative Slow Start, or 0 if slow start is
+     * over.
      *
-     * @param acknowledged up to here all has arrived
-     * @param next sequence number to be sent
-     * @param time that the answer took, in nanoseconds; 0: not measured
+     * @param acknowledged the cumulative acknowledgment number
+     * @param next the next sequence number to send
+     * @param time the RTT sample in nanoseconds, or 0 if there is none
      */
     int divisor(int acknowledged, int next, long time) {
         if (!isBegun || Sequence.isAfter(acknowledged, roundEnd)) {
@@ -63,7 +66,7 @@ final class SlowStartExit {
             baseline = now;
             slowerRounds = SLOWER_ROUNDS;
         } else if (slowerRounds > 0 && now < baseline) {
-            slowerRounds = 0; // it was a hiccup
+            slowerRounds = 0; // The RTT increase was spurious, so resume slow start.
         }
     }
 }

@@ -5,13 +5,19 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Answers for whomever a client wants, once somebody has found out what the answer is. For the thread that its {@link TcpStack} is for. */
+/**
+ * Intercepts connection attempts to any address, as a transparent proxy does, and holds each until its owner accepts or
+ * refuses it. Not thread-safe: confined to the thread that uses its {@link TcpStack}.
+ */
 final class StandIn {
     private final TcpStack stack;
     private final Consumer<TcpRequest> requests;
     private final Map<Ends, TcpRequest> waiting = new HashMap<>();
 
-    /** Connections that begin need one. They are known already when they are established. */
+    /**
+     * A placeholder listener, which every passive open requires. Its queue is discarded, because the owner already has
+     * each connection.
+     */
     private final TcpListener listener;
 
     StandIn(TcpStack stack, Consumer<TcpRequest> requests) {
@@ -24,7 +30,7 @@ final class StandIn {
         var _ = listener.accept();
     }
 
-    /** Takes a SYN that belongs to no connection. */
+    /** Processes a SYN that belongs to no connection. */
     void take(Ends ends, Segment syn) {
         TcpRequest before = waiting.get(ends);
         if (before == null) {
@@ -52,7 +58,7 @@ final class StandIn {
         }
     }
 
-    /** Returns whether it waited. */
+    /** Removes a request, and returns whether it was pending. */
     boolean forget(TcpRequest request) {
         return waiting.remove(request.ends(), request);
     }

@@ -1,6 +1,9 @@
 package io.dunlin.tcp;
 
-/** One more segment that has the other side say whether the last ones have arrived (RFC 8985 section 7). */
+/**
+ * The state of a tail loss probe, an extra segment that elicits an ACK when the last segments may have been lost (RFC
+ * 8985 section 7).
+ */
 final class TailProbe {
     private boolean isUnderWay;
     private boolean isCopy;
@@ -11,10 +14,10 @@ final class TailProbe {
     }
 
     /**
-     * It was sent.
+     * Records that a probe was sent.
      *
-     * @param isCopy whether it had been sent before
-     * @param end of all that was sent
+     * @param isCopy whether the probe is a retransmission
+     * @param end the end sequence number of all data sent
      */
     void sent(boolean isCopy, int end) {
         isUnderWay = true;
@@ -27,11 +30,11 @@ final class TailProbe {
     }
 
     /**
-     * Takes an acknowledgment, and says whether the probe took the place of a segment that was lost (section 7.4.2).
+     * Processes an acknowledgment, and returns whether the probe repaired a loss (RFC 8985 section 7.4.2).
      *
-     * @param isNew whether it is of something that was not acknowledged before
-     * @param isDuplicate whether it says that something came twice
-     * @param blocks how many ranges behind a gap it names
+     * @param isNew whether it acknowledges new data
+     * @param isDuplicate whether it has a D-SACK block
+     * @param blocks the number of its SACK blocks
      */
     boolean hasMended(int acknowledged, boolean isNew, boolean isDuplicate, int blocks) {
         if (!isUnderWay || Sequence.isBefore(acknowledged, end)) {
@@ -39,7 +42,7 @@ final class TailProbe {
         }
         boolean isNothingLost = !isCopy || isDuplicate || acknowledged == end && !isNew && blocks == 0;
         if (!isNothingLost && acknowledged == end) {
-            return false; // the next acknowledgment says which copy has arrived
+            return false; // The next acknowledgment will show whether the original arrived too.
         }
         isUnderWay = false;
         return !isNothingLost;

@@ -7,22 +7,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP connection: takes the segments of the other side in the order of RFC 9293 section 3.10.7, and what the program writes and reads. For the thread that its {@link TcpStack} is
- * for.
+ * A TCP connection. It processes incoming segments as specified in RFC 9293 section 3.10.7, and provides non-blocking
+ * reads and writes. Not thread-safe: confined to the thread that uses its {@link TcpStack}.
  */
 public final class TcpConnection {
-    /** How long a connection stays known after its end (RFC 9293 section 3.6.1): as long as Linux's. */
+    /** The duration of TIME-WAIT (RFC 9293 section 3.6.1), and of FIN-WAIT-2 after a close, as on Linux. */
     private static final long AFTERWARDS = TimeUnit.SECONDS.toNanos(60);
 
-    /** A connection that is silent for so long gives back the memory of its buffers. */
+    /** The idle time after which a connection releases its empty buffers. */
     private static final long IDLE = TimeUnit.SECONDS.toNanos(1);
 
     private static final long IDLE_UNDER_PRESSURE = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long NEVER = Long.MAX_VALUE;
     private static final int NO_SEGMENT_SIZE = 536; // RFC 9293 section 3.7.1
-    private static final int LEAST_SEGMENT = 88; // as Linux's: a smaller one would be all headers
-    private static final int MOST_CHALLENGES = 10; // a second
+    private static final int LEAST_SEGMENT = 88; // As on Linux; a smaller segment would consist mostly of headers.
+    private static final int MOST_CHALLENGES = 10; // Per second.
 
     private final TcpStack stack;
     private final Ends ends;
@@ -35,7 +35,7 @@ public final class TcpConnection {
     private final KeepAlive keepAlive = new KeepAlive();
     private final RateLimit challenges = new RateLimit(MOST_CHALLENGES);
 
-    /** Null: this side began. */
+    /** The listener that accepted the connection, or null after an active open. */
     private final @Nullable TcpListener listener;
 
     private Runnable changed;
@@ -46,10 +46,10 @@ public final class TcpConnection {
     private boolean isReadingOver;
     private int segment;
 
-    /** Its place in {@link Timers}; -1: it has none. */
+    /** The connection's index in the heap of {@link Timers}, or -1 if it has no timer. */
     int timer = -1;
 
-    /** Whether it stands in line for room. */
+    /** Whether the connection is queued for space in the outlet. */
     boolean isInLine;
 
     private int endSequence;
@@ -69,13 +69,13 @@ public final class TcpConnection {
         this.state = listener == null ? TcpState.SYN_SENT : TcpState.SYN_RECEIVED;
     }
 
-    // ------------------------------------------------------------------ what the program does
+    // ------------------------------------------------------------------ application calls
 
     public TcpState state() {
         return state;
     }
 
-    /** Why it ended early; null: it has not. */
+    /** Returns why the connection failed, or null if it has not failed. */
     public @Nullable TcpFailure failure() {
         return failure;
     }
@@ -96,28 +96,31 @@ public final class TcpConnection {
         return ends.remotePort();
     }
 
-    /** Up to here the other side has everything. */
+    /** Returns the oldest unacknowledged sequence number (SND.UNA). */
     int acknowledgedByPeer() {
         return sender.unacknowledged();
     }
 
-    /** The sequence number that is awaited. */
+    /** Returns the next expected sequence number (RCV.NXT). */
     int awaited() {
         return receiver.next();
     }
 
-    /** Runs something whenever anything about the connection has changed, in place of what ran before. */
+    /** Sets the callback that runs whenever the connection changes, replacing the previous one. */
     public void onChange(Runnable action) {
         changed = action;
     }
 
-    /** Asks a silent other side now and then whether it is still there (RFC 9293 section 3.8.4). */
+    /** Enables or disables keep-alive probes (RFC 9293 section 3.8.4). */
     public void keepAlive(boolean isSo) {
         keepAlive.turn(isSo, stack.now());
         settle();
     }
 
-    /** Asks a silent other side each time that nothing has come for so long. One that has forgotten the connection says so, even where its reset was lost before. */
+    /**
+     * Enables keep-alive probes after the given idle time. A peer that no longer has the connection responds with a
+     * RST, which covers the case that its earlier RST was lost.
+     */
     public void keepAlive(Duration silence) {
         keepAlive.after(silence.toNanos());
         keepAlive(true);
@@ -130,7 +133,10 @@ public final class TcpConnection {
         settle();
     }
 
-    /** Charges the heap that the caller holds for this connection to the budget, in place of the previous amount, until the connection is closed. */
+    /**
+     * Charges the heap that the caller holds for this connection to the budget until the connection is closed. The
+     * amount replaces the previous one.
+     */
     public void chargeOverhead(int bytes) {
         memory.ownerHolds(bytes);
         settle();
@@ -140,12 +146,12 @@ public final class TcpConnection {
         return ends;
     }
 
-    /** Whether data can be sent and received by now. */
+    /** Returns whether the handshake is complete and the connection is not closed. */
     public boolean isConnected() {
         return state != TcpState.SYN_SENT && state != TcpState.SYN_RECEIVED && state != TcpState.CLOSED;
     }
 
-    /** Takes as many bytes to be sent as there is room for, and returns how many. */
+    /** Writes as many bytes as fit into the send buffer, starts sending them, and returns their number. */
     public int write(byte[] from, int at, int bytes) {
         int taken = add(from, at, bytes);
         if (taken > 0) {
@@ -154,14 +160,17 @@ public final class TcpConnection {
         return taken;
     }
 
-    /** Takes bytes as {@link #write} does, and sends nothing before {@link #transmit}: pieces that belong together share segments. */
+    /**
+     * Buffers bytes like {@link #write}, but does not send them until {@link #transmit} is called, so that several
+     * writes can share a segment.
+     */
     public int add(byte[] from, int at, int bytes) {
         return addGranted(from, at, Math.min(bytes, room()));
     }
 
     /**
-     * Takes bytes as {@link #add} does, for which an earlier call of {@link #room} reported room. They are taken even if the budget has tightened since, so a relay never has to keep what it
-     * has read from its other side.
+     * Buffers bytes like {@link #add}, using space that an earlier call of {@link #room} reported. The bytes are
+     * accepted even if the budget has tightened since then, so a relay never has to hold data that it has already read.
      */
     public int addGranted(byte[] from, int at, int bytes) {
         int taken = canSend() ? sender.write(from, at, bytes) : 0;
@@ -176,7 +185,7 @@ public final class TcpConnection {
         return sender.buffer().size();
     }
 
-    /** Sends what was added, as far as it may be sent now. */
+    /** Sends as much of the buffered data as the windows allow. */
     public void transmit() {
         if (isConnected()) {
             sender.transmit(stack.now());
@@ -191,7 +200,7 @@ public final class TcpConnection {
         };
     }
 
-    /** Takes out bytes that have arrived, and returns how many; -1 if the other side has ended and all was read. */
+    /** Reads received bytes without blocking, and returns their number, or -1 at the end of the stream. */
     public int read(byte[] into, int at, int bytes) {
         int taken = peek(into, at, bytes);
         if (taken > 0) {
@@ -213,17 +222,20 @@ public final class TcpConnection {
         settle();
     }
 
-    /** How many bytes can be read at least. Under memory pressure {@link #read} may return more, but this is 0 only if there are none. */
+    /**
+     * Returns a lower bound on the number of readable bytes. Under memory pressure {@link #read} may return more, but
+     * the result is 0 only if nothing is readable.
+     */
     public int available() {
         return receiver.available();
     }
 
-    /** Whether the other side has said that nothing more comes. */
+    /** Returns whether the peer's FIN has been received. */
     public boolean isEnded() {
         return isEndRead;
     }
 
-    /** How many bytes {@link #write} would take. */
+    /** Returns the free space in the send buffer, which is the number of bytes that {@link #write} would accept. */
     public int room() {
         if (!canSend()) {
             return 0;
@@ -236,18 +248,21 @@ public final class TcpConnection {
         return room;
     }
 
-    /** Returns whether {@link #write} would take enough to be worth waking a writer: a quarter of what the send buffer may hold now. */
+    /**
+     * Returns whether the send buffer has enough free space to be worth waking a writer: a quarter of its current
+     * limit.
+     */
     public boolean isWritable() {
         int room = room();
         return room > 0 && room >= unacknowledgedBytes() / 3;
     }
 
-    /** Sends small pieces at once (TCP_NODELAY). */
+    /** Sets TCP_NODELAY, which disables Nagle's algorithm so that small segments are sent immediately. */
     public void immediate(boolean isSo) {
         sender.immediate(isSo);
     }
 
-    /** Says that nothing more comes from this side. What was written is still sent. */
+    /** Shuts down the output (half-close). Buffered data is still sent, followed by a FIN. */
     public void end() {
         if (canSend()) {
             boolean isAnswer = state == TcpState.CLOSE_WAIT;
@@ -264,7 +279,10 @@ public final class TcpConnection {
         }
     }
 
-    /** Ends both directions. What arrives from now on is refused, and so is what has arrived and was not read (RFC 2525 section 2.17). */
+    /**
+     * Closes both directions. The connection is reset if it has unread data or more data arrives (RFC 2525 section
+     * 2.17).
+     */
     public void close() {
         memory.ownerHolds(0);
         if (receiver.available() > 0) {
@@ -274,12 +292,12 @@ public final class TcpConnection {
         isReadingOver = true;
         end();
         if (state == TcpState.FIN_WAIT_2) {
-            afterwards = stack.now() + AFTERWARDS; // the other side may never end
+            afterwards = stack.now() + AFTERWARDS; // The peer may never send its FIN.
         }
         settle();
     }
 
-    /** Ends it at once, tells the other side, and discards unread data. */
+    /** Aborts the connection: sends a RST to the peer and discards unread data. */
     public void abort() {
         if (state != TcpState.CLOSED && state != TcpState.TIME_WAIT && state != TcpState.SYN_SENT) {
             stack.reset(ends, sequenceWithoutData(), receiver.committed());
@@ -293,14 +311,14 @@ public final class TcpConnection {
         changed.run();
     }
 
-    // ------------------------------------------------------------------ how it begins
+    // ------------------------------------------------------------------ handshake
 
     void connect(int initial) {
         sender.begin(initial, stack.now());
         settle();
     }
 
-    /** Answers a SYN that came to a listener. */
+    /** Responds to a SYN that a listener received. */
     void accept(Segment syn, int initial) {
         takeSyn(syn);
         sender.begin(initial, stack.now());
@@ -325,7 +343,7 @@ public final class TcpConnection {
         }
     }
 
-    // ------------------------------------------------------------------ what arrives
+    // ------------------------------------------------------------------ incoming segments
 
     void take(Segment segment) {
         keepAlive.heard(stack.now());
@@ -338,7 +356,7 @@ public final class TcpConnection {
         changed.run();
     }
 
-    /** RFC 9293 section 3.10.7.3. */
+    /** Processes a segment in the SYN-SENT state (RFC 9293 section 3.10.7.3). */
     private void takeFirst(Segment answer) {
         boolean isAcknowledgment = answer.has(TcpHeader.FLAG_ACK);
         if (isAcknowledgment && answer.acknowledgment != sender.next()) {
@@ -364,22 +382,25 @@ public final class TcpConnection {
             if (sender.isAwaitingOutlet()) {
                 receiver.acknowledgeWithData(stack.now());
             }
-        } else { // both began at once
+        } else { // Simultaneous open.
             state = TcpState.SYN_RECEIVED;
             output.sendSyn(sender.unacknowledged());
         }
     }
 
-    /** RFC 9293 section 3.10.7.4, with the checks of RFC 7323 section 5 and RFC 5961. */
+    /**
+     * Processes a segment in the states after SYN-SENT (RFC 9293 section 3.10.7.4), with the checks of RFC 7323 section
+     * 5 and RFC 5961.
+     */
     private void takeNext(Segment segment) {
         if (state == TcpState.SYN_RECEIVED
                 && segment.has(TcpHeader.FLAG_SYN)
                 && segment.sequence + 1 == receiver.next()) {
-            output.sendSyn(sender.unacknowledged()); // the answer was lost
+            output.sendSyn(sender.unacknowledged()); // The SYN-ACK was lost.
             return;
         }
         if (extensions.isOutdated(segment, stack.now())) {
-            challenge(); // limited, or two sides that reject each other's timestamps would never stop
+            challenge(); // Rate-limited, or two endpoints that reject each other's timestamps would loop forever.
             return;
         }
         if (!receiver.isInWindow(segment) && !isResetBehindEnd(segment)) {
@@ -409,7 +430,7 @@ public final class TcpConnection {
             return;
         }
         if (segment.length() == 0) {
-            challenge(); // limited, because the answer may be outside the peer's window too
+            challenge(); // Rate-limited, because the ACK may be outside the peer's window too.
             if (receiver.isBehindStaleEdge(segment) && segment.has(TcpHeader.FLAG_ACK) && isConnected()) {
                 var _ = takeAcknowledgment(segment);
             }
@@ -417,11 +438,11 @@ public final class TcpConnection {
         }
         receiver.acknowledgeAtOnce();
         if (segment.dataLength > 0 && Sequence.isBefore(segment.sequence, receiver.next())) {
-            receiver.take(segment, stack.now()); // to say that it came twice
+            receiver.take(segment, stack.now()); // Records the duplicate for D-SACK.
         }
     }
 
-    /** Whether a segment is a reset that follows a FIN which has arrived but is not acknowledged yet. */
+    /** Returns whether a segment is a RST that follows a FIN which was received but not yet acknowledged. */
     private boolean isResetBehindEnd(Segment segment) {
         return segment.has(TcpHeader.FLAG_RST) && isEndNext() && segment.sequence == endSequence + 1;
     }
@@ -433,7 +454,7 @@ public final class TcpConnection {
             challenge();
             return;
         }
-        receiver.commitAll(stack.now()); // what arrived before the reset stays readable
+        receiver.commitAll(stack.now()); // Data received before the RST stays readable.
         if (isEndDue()) {
             takeEnd();
         }
@@ -444,14 +465,14 @@ public final class TcpConnection {
         }
     }
 
-    /** Has the other side show that it means it (RFC 5961 sections 3 and 4). */
+    /** Sends a rate-limited challenge ACK (RFC 5961 sections 3 and 4). */
     private void challenge() {
         if (challenges.allows(stack.now())) {
             receiver.acknowledgeAtOnce();
         }
     }
 
-    /** Returns whether the rest of the segment counts. */
+    /** Processes the acknowledgment field, and returns whether to process the rest of the segment. */
     private boolean takeAcknowledgment(Segment segment) {
         int acknowledgment = segment.acknowledgment;
         boolean isNewer = Sequence.isAfter(acknowledgment, sender.next());
@@ -501,7 +522,7 @@ public final class TcpConnection {
         boolean isOpen = state == TcpState.ESTABLISHED || state == TcpState.FIN_WAIT_1 || state == TcpState.FIN_WAIT_2;
         if (segment.dataLength > 0 && isOpen) {
             if (isReadingOver) {
-                abort(); // nobody will read it
+                abort(); // The application has closed the connection and will not read the data.
                 return;
             }
             receiver.take(segment, stack.now());
@@ -522,7 +543,10 @@ public final class TcpConnection {
         return hasEnd && !isEndRead && endSequence == receiver.next();
     }
 
-    /** Acknowledging a FIN acknowledges all data, so it waits while some is provisional. */
+    /**
+     * Returns whether the peer's FIN can be consumed. Acknowledging a FIN acknowledges all data, so it must wait while
+     * any data is provisional.
+     */
     private boolean isEndDue() {
         return isEndNext() && !receiver.isWithholding();
     }
@@ -544,12 +568,12 @@ public final class TcpConnection {
         sender.clear();
     }
 
-    /** A router, or the other host, says that packets are too big or do not arrive. */
+    /** Processes an ICMP error which reports that a packet was too big or the destination is unreachable. */
     void takeError(int sequence, @Nullable TcpFailure reason, int mtu) {
         boolean isOwn =
                 !Sequence.isBefore(sequence, sender.unacknowledged()) && Sequence.isBefore(sequence, sender.next());
         if (!isOwn) {
-            return; // somebody guesses (RFC 5927)
+            return; // The error quotes no outstanding data and may be forged (RFC 5927).
         }
         if (reason == null) {
             int headers = stack.headers(ends) + extensions.bytes();
@@ -561,11 +585,11 @@ public final class TcpConnection {
         }
     }
 
-    // ------------------------------------------------------------------ time and ends
+    // ------------------------------------------------------------------ timers and teardown
 
     long due() {
         if (state == TcpState.CLOSED) {
-            return memory.due(); // it may hold unread data
+            return memory.due(); // A closed connection may still hold unread data.
         }
         if (isEndDue()) {
             return 0;
@@ -632,7 +656,7 @@ public final class TcpConnection {
         }
     }
 
-    /** The last step after a segment or a timer. */
+    /** Sends a pending acknowledgment and updates the bookkeeping, after a segment or a timer was processed. */
     private void conclude() {
         acknowledgeIfDue();
         if (state == TcpState.TIME_WAIT && !memory.admitsTimeWait()) {
@@ -642,7 +666,7 @@ public final class TcpConnection {
         }
     }
 
-    /** Brings its account with the budget, its place in line and its timer up to date. */
+    /** Updates the connection's memory charge, its place in the outlet queue and its timer. */
     private void settle() {
         memory.update(state == TcpState.CLOSED, stack.now());
         if (sender.isAwaitingOutlet()) {
@@ -651,7 +675,7 @@ public final class TcpConnection {
         stack.timers().set(this);
     }
 
-    /** There is room for data. */
+    /** Resumes sending, because the outlet has space again. */
     void resume() {
         sender.transmit(stack.now());
         settle();
@@ -664,8 +688,9 @@ public final class TcpConnection {
     }
 
     /**
-     * The sequence number of a segment without data. A window may shrink below what is under way (RFC 9293 section 3.8.6), and the other side
-     * ignores what lies beyond it, with the acknowledgment there: both would wait for each other.
+     * Returns the sequence number for a segment without data, clamped to the peer's window. A window may shrink below
+     * the data in flight (RFC 9293 section 3.8.6). The peer ignores segments beyond it, including their
+     * acknowledgments, which would cause a deadlock.
      */
     private int sequenceWithoutData() {
         int end = sender.unacknowledged() + sender.window().bytes();
@@ -677,7 +702,7 @@ public final class TcpConnection {
         finish();
     }
 
-    /** Ends it without telling anybody. Unread data stays readable. */
+    /** Closes the connection without sending anything. Unread data stays readable. */
     void finish() {
         state = TcpState.CLOSED;
         afterwards = NEVER;

@@ -5,21 +5,21 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketException;
 
-/** Why a connection ended before both sides had said all. */
+/** The reason why a connection failed instead of closing normally. */
 public enum TcpFailure {
-    /** Nobody listens there. */
+    /** The connection was refused, because nothing listens on the port. */
     REFUSED,
 
-    /** The other side gave up. */
+    /** The connection was reset. */
     RESET,
 
-    /** The other side has not answered for too long. */
+    /** The peer did not respond in time. */
     TIMED_OUT,
 
-    /** Packets do not get there. */
+    /** The destination is unreachable. */
     UNREACHABLE;
 
-    /** Makes the exception that the JDK's own sockets throw for it. */
+    /** Returns the exception that the JDK's sockets throw for this failure. */
     public IOException toException() {
         return switch (this) {
             case REFUSED -> new ConnectException("Connection refused");

@@ -7,7 +7,7 @@ import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Takes connections that others begin. For the thread that its {@link TcpStack} is for. */
+/** Accepts incoming connections on a port. Not thread-safe: confined to the thread that uses its {@link TcpStack}. */
 public final class TcpListener {
     private final TcpStack stack;
     private final int port;
@@ -16,7 +16,7 @@ public final class TcpListener {
     private final Runnable changed;
     private final Queue<TcpConnection> established = new ArrayDeque<>();
 
-    /** Connections that are being established. */
+    /** The connections whose handshake is in progress. */
     private final Set<TcpConnection> beginning = new HashSet<>();
 
     private boolean isClosed;
@@ -37,7 +37,10 @@ public final class TcpListener {
         return address == null || address.equals(local);
     }
 
-    /** Whether it takes one more. Others are not answered, and try again. */
+    /**
+     * Returns whether the backlog has space for another connection. If not, SYNs are dropped and the clients retransmit
+     * them.
+     */
     boolean hasRoom() {
         return established.size() < backlog && beginning.size() < backlog;
     }
@@ -57,7 +60,7 @@ public final class TcpListener {
         beginning.remove(connection);
     }
 
-    /** The next connection that was established; null: none is there. */
+    /** Returns the next established connection without blocking, or null if there is none. */
     public @Nullable TcpConnection accept() {
         return established.poll();
     }
@@ -66,7 +69,7 @@ public final class TcpListener {
         return isClosed;
     }
 
-    /** Takes no more, and ends those that nobody has accepted. */
+    /** Stops listening, and resets the connections that have not been accepted. */
     public void close() {
         if (!isClosed) {
             isClosed = true;

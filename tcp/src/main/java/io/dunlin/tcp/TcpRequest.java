@@ -4,14 +4,15 @@ import io.dunlin.vxlan.wire.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that somebody asks for at a host that {@linkplain TcpStack#standIn stands in} for others. Nothing is answered until one of {@link #accept}, {@link #refuse} and {@link
- * #ignore} is called, the first of which counts. For the thread that its {@link TcpStack} is for.
+ * A pending connection attempt that was {@linkplain TcpStack#standIn intercepted}. The client gets no response until
+ * {@link #accept}, {@link #refuse} or {@link #ignore} is called, and only the first such call has an effect. Not
+ * thread-safe: confined to the thread that uses its {@link TcpStack}.
  */
 public final class TcpRequest {
     private final StandIn standIn;
     private final Ends ends;
 
-    /** The last SYN, without data: whoever asks again may do so with other numbers. */
+    /** The most recent SYN, without its data. A repeated SYN may have different sequence numbers. */
     private Segment syn;
 
     TcpRequest(StandIn standIn, Ends ends, Segment syn) {
@@ -45,7 +46,7 @@ public final class TcpRequest {
         return syn;
     }
 
-    /** Who asks. */
+    /** Returns the client's address. */
     public IpAddress client() {
         return ends.remote();
     }
@@ -54,7 +55,7 @@ public final class TcpRequest {
         return ends.remotePort();
     }
 
-    /** Whom the client wants. */
+    /** Returns the address that the client is connecting to. */
     public IpAddress target() {
         return ends.local();
     }
@@ -63,27 +64,29 @@ public final class TcpRequest {
         return ends.localPort();
     }
 
-    /** The client's first sequence number, which an ICMP error has to quote. */
+    /** Returns the client's initial sequence number, which an ICMP error must quote. */
     public int sequence() {
         return syn.sequence;
     }
 
     /**
-     * Establishes the connection, as if the target did.
+     * Accepts the connection on behalf of the target.
      *
-     * @param changed runs whenever anything about it has changed
-     * @return null if the request was answered before
+     * @param changed called whenever the connection changes
+     * @return the connection, or null if the request has already been handled
      */
     public @Nullable TcpConnection accept(Runnable changed) {
         return standIn.accept(this, changed);
     }
 
-    /** Tells the client that nobody listens there. */
+    /** Refuses the connection with a RST. */
     public void refuse() {
         standIn.refuse(this);
     }
 
-    /** Says nothing, as if the target did not exist. If the client asks again, that is another request. */
+    /**
+     * Drops the request without a response, as if the target did not exist. A retransmitted SYN creates a new request.
+     */
     public void ignore() {
         standIn.forget(this);
     }

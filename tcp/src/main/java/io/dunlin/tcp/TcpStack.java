@@ -18,8 +18,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TCP of a host with some addresses: hands packets to the connections that they are of, and begins connections. It is given the time with each call, in nanoseconds that never go
- * back, from 0 on. One thread at a time calls it and all that it gives.
+ * The TCP implementation of one host. It demultiplexes packets to connections, and opens connections and listeners. The
+ * caller supplies the time, in monotonic nanoseconds that start at 0. Neither the stack nor the objects that it returns
+ * are thread-safe.
  */
 public final class TcpStack {
     static final int SEND_BUFFER = 1 << 20;
@@ -40,45 +41,46 @@ public final class TcpStack {
     private final Map<Integer, List<TcpListener>> listeners = new HashMap<>();
     private final Timers timers = new Timers();
 
-    /** Connections with data that finds no room, in the order in which they are to send. */
+    /** The connections waiting for space in the outlet, in sending order. */
     private final Queue<TcpConnection> line = new ArrayDeque<>();
 
-    /** Null: it answers at its own addresses alone. */
+    /** The interceptor for connections to other addresses, or null if the stack accepts only its own. */
     private @Nullable StandIn standIn;
 
     private long now;
 
     /**
-     * Makes the TCP of a host.
+     * Creates a TCP stack that passes each packet to a sink.
      *
-     * @param addresses its own
-     * @param mtu the largest packet that it sends, in bytes
-     * @param random nobody else can guess its numbers
-     * @param sink takes packets
+     * @param addresses the host's addresses
+     * @param mtu the maximum packet size, in bytes
+     * @param random a source of unpredictable numbers
+     * @param sink receives the outgoing packets
      */
     public TcpStack(List<IpAddress> addresses, int mtu, RandomGenerator random, PacketSink sink) {
         this(addresses, mtu, random, new SingleOutlet(sink));
     }
 
     /**
-     * Makes the TCP of a host that sends data when there is room for it.
+     * Creates a TCP stack that sends data only when the outlet has space for it.
      *
-     * @param addresses its own
-     * @param mtu the largest packet that it sends, in bytes, but for those that the outlet has cut
-     * @param random nobody else can guess its numbers
-     * @param outlet takes packets
+     * @param addresses the host's addresses
+     * @param mtu the maximum packet size in bytes, except for packets that the outlet segments
+     * @param random a source of unpredictable numbers
+     * @param outlet receives the outgoing packets
      */
     public TcpStack(List<IpAddress> addresses, int mtu, RandomGenerator random, Outlet outlet) {
         this(addresses, mtu, random, outlet, BufferBudget.ofHeap());
     }
 
     /**
-     * Creates a TCP stack that shares its memory with others. The other constructors give the stack a budget of its own.
+     * Creates a TCP stack that shares a memory budget with other stacks. The other constructors create a private
+     * budget.
      *
-     * @param addresses the host's own addresses
-     * @param mtu the largest packet that it sends, in bytes, except for those that the outlet segments
+     * @param addresses the host's addresses
+     * @param mtu the maximum packet size in bytes, except for packets that the outlet segments
      * @param random a source of unpredictable numbers
-     * @param outlet takes packets
+     * @param outlet receives the outgoing packets
      * @param budget limits the memory of all connections
      */
     public TcpStack(List<IpAddress> addresses, int mtu, RandomGenerator random, Outlet outlet, BufferBudget budget) {
@@ -92,7 +94,7 @@ public final class TcpStack {
         this.writer = new SegmentWriter(outlet);
     }
 
-    /** Returns the budget that its connections are charged to. */
+    /** Returns the budget that the stack's connections are charged to. */
     public BufferBudget budget() {
         return budget;
     }
@@ -118,24 +120,25 @@ public final class TcpStack {
         return timers;
     }
 
-    /** Bytes of the IP header and a TCP header without options. */
+    /** Returns the combined length of the IP header and a TCP header without options. */
     int headers(Ends ends) {
         return IpHeader.length(ends.local()) + TcpHeader.LENGTH;
     }
 
-    /** The most data of a segment without options. */
+    /** Returns the maximum payload of a segment without options. */
     int segment(Ends ends) {
         return mtu - headers(ends);
     }
 
-    // ------------------------------------------------------------------ what the program does
+    // ------------------------------------------------------------------ application calls
 
     /**
-     * Begins a connection.
+     * Opens a connection from one of the host's addresses.
      *
-     * @param ownPort 0: any that is free
-     * @param changed runs whenever something about it has changed
-     * @return null if the host has no address of that IP version, the port is not free, or the budget {@linkplain BufferBudget#isFull is full}
+     * @param ownPort the local port, or 0 for any free port
+     * @param changed called whenever the connection changes
+     * @return the connection, or null if the host has no address of that IP version, the port is in use, or the budget
+     *     {@linkplain BufferBudget#isFull is full}
      */
     public @Nullable TcpConnection connect(IpAddress remote, int port, int ownPort, Runnable changed) {
         for (IpAddress local : addresses) {
@@ -147,11 +150,11 @@ public final class TcpStack {
     }
 
     /**
-     * Begins a connection from any address, such as that of somebody whom this host speaks for.
+     * Opens a connection from any source address, such as that of a proxied client.
      *
-     * @param ownPort 0: any that is free
-     * @param changed runs whenever something about it has changed
-     * @return null if the port is not free, or the budget {@linkplain BufferBudget#isFull is full}
+     * @param ownPort the local port, or 0 for any free port
+     * @param changed called whenever the connection changes
+     * @return the connection, or null if the port is in use or the budget {@linkplain BufferBudget#isFull is full}
      */
     public @Nullable TcpConnection connectFrom(
             IpAddress local, int ownPort, IpAddress remote, int port, Runnable changed) {
@@ -165,7 +168,7 @@ public final class TcpStack {
         return connection;
     }
 
-    /** A port that nobody can foresee (RFC 6056). */
+    /** Returns a four-tuple with a free, randomized ephemeral port (RFC 6056), or null if no port is free. */
     private @Nullable Ends free(IpAddress local, IpAddress remote, int port) {
         int first = random.nextInt(Ports.COUNT);
         for (int i = 0; i < Ports.COUNT; i++) {
@@ -179,12 +182,12 @@ public final class TcpStack {
     }
 
     /**
-     * Begins to take connections.
+     * Starts listening for connections.
      *
-     * @param address null: at all addresses
-     * @param port 0: any that is free
-     * @param changed runs whenever there is a connection to accept, and at the end
-     * @return null if somebody listens there already
+     * @param address the local address, or null for all addresses
+     * @param port the local port, or 0 for any free port
+     * @param changed called when a connection can be accepted and when the listener is closed
+     * @return the listener, or null if the address and port are in use
      */
     public @Nullable TcpListener listen(@Nullable IpAddress address, int port, int backlog, Runnable changed) {
         int own = port;
@@ -201,9 +204,10 @@ public final class TcpStack {
     }
 
     /**
-     * Stands in for all other hosts from now on: whoever wants a connection to one gets it here, or what is said in its place.
+     * Intercepts connection attempts to all addresses, as a transparent proxy does. The callback decides whether each
+     * is accepted, refused or ignored.
      *
-     * @param requests takes each SYN that begins one
+     * @param requests receives each new connection attempt
      */
     public void standIn(Consumer<TcpRequest> requests) {
         standIn = new StandIn(this, requests);
@@ -234,12 +238,12 @@ public final class TcpStack {
         }
     }
 
-    /** Whether data waits for room in the {@link Outlet}. */
+    /** Returns whether any connection is waiting for space in the {@link Outlet}. */
     public boolean isWaiting() {
         return !line.isEmpty();
     }
 
-    /** The outlet has room: connections send in turns. */
+    /** Lets the waiting connections send in turn. Call this when the outlet has space again. */
     public void resume(long nowNanos) {
         now = nowNanos;
         for (int i = line.size(); i > 0 && outlet.segments() > 0; i--) {
@@ -250,9 +254,10 @@ public final class TcpStack {
     }
 
     /**
-     * Takes a packet of a batch that is checked, joined or not. One that is damaged, or for somebody else, is passed over.
+     * Processes a validated and possibly coalesced packet of a batch. A packet that is corrupt or addressed to another
+     * host is ignored.
      *
-     * @return false if it does not carry TCP
+     * @return false if the packet is not TCP
      */
     public boolean take(PacketBatch batch, int index, long nowNanos) {
         int transport = Transport.ofTcp(batch, index);
@@ -266,7 +271,7 @@ public final class TcpStack {
         return true;
     }
 
-    /** Takes a packet. One that is damaged, or for somebody else, is passed over. */
+    /** Processes a received packet. A packet that is corrupt or addressed to another host is ignored. */
     public void take(Memory packet, int bytes, long nowNanos) {
         now = nowNanos;
         int ip = Transport.at(packet, bytes);
@@ -287,7 +292,11 @@ public final class TcpStack {
         }
     }
 
-    /** @param ip where the packet begins that the segment came in */
+    /**
+     * Dispatches the parsed segment to its connection or listener.
+     *
+     * @param ip the offset of the IP header of the segment's packet
+     */
     private void takeTcp(Memory packet, int ip) {
         segment.isMarked = Ecn.of(packet, ip) == Ecn.CE;
         TcpConnection connection = connections.get(packet, ip, segment.sourcePort, segment.destinationPort);
@@ -308,7 +317,7 @@ public final class TcpStack {
         }
     }
 
-    /** Whether a SYN begins the next connection between two ends of which one waits for stragglers of the last (RFC 9293 section 3.6.1). */
+    /** Returns whether the segment is a SYN that reopens a connection in TIME-WAIT (RFC 9293 section 3.6.1). */
     private boolean isNewOne(TcpConnection connection) {
         return connection.state() == TcpState.TIME_WAIT
                 && (segment.flags & (TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK | TcpHeader.FLAG_RST))
@@ -316,7 +325,7 @@ public final class TcpStack {
                 && Sequence.isAfter(segment.sequence, connection.awaited());
     }
 
-    /** RFC 9293 sections 3.10.7.1 and 3.10.7.2. */
+    /** Processes a segment that belongs to no connection (RFC 9293 sections 3.10.7.1 and 3.10.7.2). */
     private void takeFirst(Ends ends) {
         if (segment.has(TcpHeader.FLAG_RST)) {
             return;
@@ -332,7 +341,7 @@ public final class TcpStack {
         }
     }
 
-    /** Begins a connection that another host asks for. */
+    /** Creates a connection for an incoming SYN, and sends the SYN-ACK. */
     TcpConnection answer(Ends ends, TcpListener listener, Segment syn) {
         var connection = new TcpConnection(this, ends, listener, numbers.timestampOffset(ends), () -> {});
         connections.add(connection);
@@ -350,7 +359,7 @@ public final class TcpStack {
         return null;
     }
 
-    /** Says that nobody listens there. */
+    /** Responds with a RST to a segment for a closed port. */
     void refuse(Ends ends, Segment refused) {
         if (refused.has(TcpHeader.FLAG_ACK)) {
             reset(ends, refused.acknowledgment, 0);
@@ -368,20 +377,20 @@ public final class TcpStack {
         }
     }
 
-    /** Says that there is no such connection, or none any more. */
+    /** Sends a RST for a connection that does not exist or is being aborted. */
     void reset(Ends ends, int sequence, int acknowledgment) {
         int flags = TcpHeader.FLAG_RST | (acknowledgment == 0 ? 0 : TcpHeader.FLAG_ACK);
         writer.begin(ends).send(ends, flags, sequence, acknowledgment, 0, NO_DATA, 0, 0);
     }
 
-    // ------------------------------------------------------------------ time
+    // ------------------------------------------------------------------ timers
 
-    /** Says when {@link #tick} is to be called next; {@link Long#MAX_VALUE}: no time soon. */
+    /** Returns the time at which {@link #tick} is next due, or {@link Long#MAX_VALUE} if no timer is pending. */
     public long due() {
         return timers.first();
     }
 
-    /** Does what is due. */
+    /** Runs all expired timers. */
     public void tick(long nowNanos) {
         now = nowNanos;
         for (TcpConnection next = timers.take(now); next != null; next = timers.take(now)) {
@@ -389,18 +398,18 @@ public final class TcpStack {
         }
     }
 
-    /** Gives what the program does next the right time. */
+    /** Sets the current time for subsequent application calls, without running timers. */
     public void at(long nowNanos) {
         now = nowNanos;
     }
 
-    /** Ends everything at once. */
+    /** Closes all listeners and aborts all connections. */
     public void closeAll() {
         if (standIn != null) {
             standIn.close();
         }
         listeners.values().stream().flatMap(List::stream).toList().forEach(TcpListener::close);
         connections.all().forEach(TcpConnection::abort);
-        timers.all().forEach(TcpConnection::abort); // closed ones whose data was never read
+        timers.all().forEach(TcpConnection::abort); // These are closed connections that still hold unread data.
     }
 }

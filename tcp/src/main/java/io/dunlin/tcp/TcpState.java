@@ -1,6 +1,6 @@
 package io.dunlin.tcp;
 
-/** States of a connection (RFC 9293 section 3.3.2). LISTEN is a {@link TcpListener}'s. */
+/** The states of a connection (RFC 9293 section 3.3.2). The LISTEN state is represented by {@link TcpListener}. */
 public enum TcpState {
     SYN_SENT,
     SYN_RECEIVED,

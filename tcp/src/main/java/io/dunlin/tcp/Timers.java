@@ -6,8 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When connections have something to do, the earliest first: a binary heap. One that is put off stays where it is until its old time comes, as most timers are put off again and again and
- * never go off.
+ * A binary min-heap of connections, ordered by their next deadline. A postponed timer keeps its position until its old
+ * deadline passes, because most timers are postponed repeatedly and never fire.
  */
 final class Timers {
     private static final long NEVER = Long.MAX_VALUE;
@@ -17,12 +17,12 @@ final class Timers {
     private long[] due = new long[FIRST_ROOM];
     private int count;
 
-    /** No connection has anything to do before this; {@link Long#MAX_VALUE}: at no time. */
+    /** Returns a lower bound on the earliest deadline, or {@link Long#MAX_VALUE} if there is none. */
     long first() {
         return count == 0 ? NEVER : due[0];
     }
 
-    /** A connection may be due at another time than before. */
+    /** Updates the timer of a connection whose deadline may have changed. */
     void set(TcpConnection connection) {
         long time = connection.due();
         int at = connection.timer;
@@ -59,13 +59,13 @@ final class Timers {
         return Arrays.stream(heap, 0, count).map(Objects::requireNonNull).toList();
     }
 
-    /** Takes out a connection that has something to do; null: none has. */
+    /** Removes and returns a connection whose timer has expired, or returns null if there is none. */
     @Nullable
     TcpConnection take(long nowNanos) {
         while (count > 0 && due[0] <= nowNanos) {
             TcpConnection first = heap[0];
             if (first == null) {
-                throw new IllegalStateException("a heap without a top");
+                throw new IllegalStateException("the timer heap is not empty but has no root");
             }
             long time = first.due();
             if (time <= nowNanos || time == NEVER) {
@@ -86,7 +86,7 @@ final class Timers {
         connection.timer = at;
     }
 
-    /** Puts a connection where it belongs, from a place on upwards. */
+    /** Sifts a connection up from the given index. */
     private void raise(TcpConnection connection, long time, int from) {
         int at = from;
         while (at > 0 && due[at - 1 >> 1] > time) {
@@ -97,7 +97,7 @@ final class Timers {
         put(connection, time, at);
     }
 
-    /** The same downwards. */
+    /** Sifts a connection down from the given index. */
     private void sink(TcpConnection connection, long time, int from) {
         int at = from;
         while (2 * at + 1 < count) {

@@ -7,16 +7,19 @@ import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 
-/** What a packet carries. */
+/** Locates the transport header of an IP packet. */
 final class Transport {
     private Transport() {}
 
-    /** Where the transport's header begins; 0 if this is no whole IP packet, or a fragment. */
+    /** Returns the offset of the transport header, or 0 if the packet is malformed or a fragment. */
     static int at(Memory packet, int bytes) {
         return at(packet, 0, bytes);
     }
 
-    /** The same for a packet that begins at {@code ip}, from where it is counted. */
+    /**
+     * Returns the offset of the transport header relative to {@code ip}, or 0 if the packet there is malformed or a
+     * fragment.
+     */
     static int at(Memory packet, int ip, int bytes) {
         int version = bytes == 0 ? 0 : IpHeader.version(packet, ip);
         if (version == 4 && Ipv4Header.checkLength(bytes)) {
@@ -34,7 +37,10 @@ final class Transport {
                 : 0;
     }
 
-    /** Where the TCP header of a packet is that may be {@linkplain PacketBatch#join joined} from several; 0: it has none. */
+    /**
+     * Returns the offset of the TCP header of a possibly {@linkplain PacketBatch#join coalesced} packet, or 0 if it has
+     * none.
+     */
     static int ofTcp(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
@@ -45,7 +51,7 @@ final class Transport {
         return at > 0 && protocol(memory, ip) == IpProtocol.TCP ? ip + at : 0;
     }
 
-    /** As in {@link io.dunlin.vxlan.wire.IpProtocol}. */
+    /** Returns the packet's protocol number; see {@link io.dunlin.vxlan.wire.IpProtocol}. */
     static int protocol(Memory packet, int ip) {
         return IpHeader.version(packet, ip) == 4 ? Ipv4Header.protocol(packet, ip) : Ipv6Header.nextHeader(packet, ip);
     }

@@ -6,23 +6,25 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The datagrams between an address that this host speaks for, such as that of a client from outside, and one port of another host. For the thread that its {@link UdpStack} is for.
- * A {@link SctpRelay} has such flows too, with packets of SCTP for datagrams.
+ * A UDP flow between a local or proxied address, such as that of an external client, and one remote port. A
+ * {@link SctpRelay} uses the same class, with SCTP packets instead of datagrams. Not thread-safe: confined to the
+ * thread that uses its {@link UdpStack}.
  *
- * <p>A flow has no thread and no timer. It lasts until it is closed: whoever opens flows bounds their number, and closes those that are silent.
+ * <p>A flow has no thread and no timer, and exists until it is closed. The owner must limit the number of flows and
+ * close idle ones.
  */
 public final class UdpFlow {
-    /** More than that is not kept for a program that does not read, in bytes: the largest datagram and a few small ones. */
+    /** The maximum number of unread bytes queued, which is enough for the largest datagram and a few small ones. */
     static final int MOST_WAITING = 1 << 17;
 
-    /** What an empty datagram counts for. */
+    /** The overhead charged per queued datagram, in bytes. */
     private static final int EACH = 64;
 
     private final Flows stack;
     private final Ends ends;
     private final Runnable changed;
 
-    /** Null until something has to wait: most flows are read as soon as something arrives. */
+    /** The unread datagrams. The queue is allocated when the first one arrives. */
     private @Nullable Queue<byte[]> waiting;
 
     private int bytes;
@@ -39,21 +41,22 @@ public final class UdpFlow {
         return ends;
     }
 
-    /** The port that it sends from. */
+    /** Returns the flow's source port. */
     public int port() {
         return ends.localPort();
     }
 
     /**
-     * Sends a datagram: the buffer's remaining bytes, which are read and stay. One that is longer than {@link UdpStack#longest} allows goes in fragments.
+     * Sends the buffer's remaining bytes as a datagram, without changing its position. A datagram longer than
+     * {@link UdpStack#longest} is fragmented.
      *
-     * @return false if it is longer than UDP allows, or the flow is closed
+     * @return false if the datagram exceeds the UDP maximum or the flow is closed
      */
     public boolean send(ByteBuffer data) {
         return !isClosed && stack.send(ends, data);
     }
 
-    /** Whether a datagram of that length would be kept. */
+    /** Returns whether a datagram of the given length fits into the queue. */
     boolean hasRoom(int length) {
         return bytes + EACH + length <= MOST_WAITING && stack.hasRoom(EACH + length);
     }
@@ -77,7 +80,7 @@ public final class UdpFlow {
         changed.run();
     }
 
-    /** Returns the next datagram that has arrived, for the caller to keep; null: there is none. */
+    /** Returns the next received datagram, which the caller then owns, or null if there is none. */
     public byte @Nullable [] poll() {
         byte[] next = waiting == null ? null : waiting.poll();
         if (next != null) {
@@ -86,14 +89,14 @@ public final class UdpFlow {
         return next;
     }
 
-    /** Whether the other host has said, since this was asked last, that nobody listens there. */
+    /** Returns whether an ICMP port unreachable error has arrived since the last call. */
     public boolean takeRefusal() {
         boolean was = isRefused;
         isRefused = false;
         return was;
     }
 
-    /** Closes it: what has not been read is forgotten. */
+    /** Closes the flow and discards unread datagrams. */
     public void close() {
         if (!isClosed) {
             isClosed = true;

@@ -14,7 +14,7 @@ final class UdpPaths {
     /** After this time the full MTU is tried again (RFC 1191 section 6.3). */
     private static final long LIFETIME = TimeUnit.MINUTES.toNanos(10);
 
-    /** Linux's min_pmtu. */
+    /** The minimum path MTU for IPv4, equal to Linux's min_pmtu. */
     private static final int MIN_IPV4_MTU = 552;
 
     private static final int MIN_IPV6_MTU = 1280;
@@ -25,7 +25,7 @@ final class UdpPaths {
     private final RandomGenerator random;
     private final Path full;
 
-    /** Ordered from the oldest to the newest. */
+    /** The destinations with a reduced MTU, from the oldest entry to the newest. */
     private final SequencedMap<IpAddress, Path> narrow = new LinkedHashMap<>();
 
     UdpPaths(int mtu, RandomGenerator random) {

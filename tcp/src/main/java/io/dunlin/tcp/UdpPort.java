@@ -6,12 +6,12 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** An open UDP port of a host. For the thread that its {@link UdpStack} is for. */
+/** A bound UDP port of a host. Not thread-safe: confined to the thread that uses its {@link UdpStack}. */
 public final class UdpPort {
-    /** More than that is not kept for a program that does not read: as much as Linux keeps. */
+    /** The maximum number of unread bytes queued, equal to the default receive buffer size on Linux. */
     private static final int MOST_WAITING = 212_992;
 
-    /** What an empty datagram counts for. */
+    /** The overhead charged per queued datagram, in bytes. */
     private static final int EACH = 64;
 
     private final UdpStack stack;
@@ -22,13 +22,13 @@ public final class UdpPort {
     private int bytes;
     private boolean isRefused;
 
-    /** Null: anybody. */
+    /** The connected peer, or null if datagrams from any sender are accepted. */
     private @Nullable Ends peer;
 
     /**
-     * A datagram that has arrived.
+     * A received datagram.
      *
-     * @param address of the sender
+     * @param address the sender's address
      */
     public record Datagram(IpAddress address, int port, ByteBuffer data) {}
 
@@ -47,7 +47,10 @@ public final class UdpPort {
         return address == null || address.equals(own);
     }
 
-    /** Hears one sender alone from now on, and whether that one has no such port. */
+    /**
+     * Connects the port to one peer. It then receives only that peer's datagrams, and reports its port unreachable
+     * errors.
+     */
     public void connect(IpAddress remote, int remotePort) {
         peer = new Ends(remote, port, remote, remotePort);
         waiting.clear(); // The JDK also discards what arrived before.
@@ -70,7 +73,7 @@ public final class UdpPort {
         }
     }
 
-    /** Somebody to whom a datagram went has no such port. */
+    /** Records an ICMP port unreachable error for a datagram sent from this port. */
     void refused(IpAddress remote, int remotePort) {
         if (peer != null && isHeard(remote, remotePort)) {
             isRefused = true;
@@ -78,7 +81,7 @@ public final class UdpPort {
         }
     }
 
-    /** Returns the next datagram; null: none has arrived. */
+    /** Returns the next received datagram, or null if there is none. */
     public @Nullable Datagram poll() {
         Datagram next = waiting.poll();
         if (next != null) {
@@ -87,7 +90,7 @@ public final class UdpPort {
         return next;
     }
 
-    /** Whether a datagram to the only sender was refused since this was asked last. */
+    /** Returns whether the connected peer has refused a datagram since the last call. */
     public boolean takeRefusal() {
         boolean was = isRefused;
         isRefused = false;
@@ -99,7 +102,7 @@ public final class UdpPort {
         return stack.send(address, port, to, toPort, data);
     }
 
-    /** Closes it: what has not been read is forgotten. */
+    /** Closes the port and discards unread datagrams. */
     public void close() {
         waiting.clear();
         stack.forget(this);

@@ -14,14 +14,17 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The UDP of a host (RFC 768): datagrams for its open ports, and the news that nobody listens at others. One thread at a time calls it and all that it gives. */
+/**
+ * The UDP implementation of one host (RFC 768). It delivers datagrams to open ports, and responds with ICMP port
+ * unreachable for closed ones. Neither the stack nor the objects that it returns are thread-safe.
+ */
 public final class UdpStack extends Flows {
     private static final int HOP_LIMIT = 64;
 
-    /** An ICMP error is no longer than that (RFC 1812 section 4.3.2.3). */
+    /** The maximum length of an ICMP error, in bytes (RFC 1812 section 4.3.2.3). */
     private static final int MOST_OF_ERROR = 576;
 
-    private static final int MOST_REFUSALS = 100; // a second
+    private static final int MOST_REFUSALS = 100; // Per second.
 
     /** The largest value of the length fields of IP and UDP. */
     private static final int MOST_BYTES = 65_535;
@@ -34,12 +37,12 @@ public final class UdpStack extends Flows {
     private final RateLimit refusals = new RateLimit(MOST_REFUSALS);
 
     /**
-     * Makes the UDP of a host.
+     * Creates a UDP stack.
      *
-     * @param addresses its own
-     * @param mtu the largest packet that it sends, in bytes. Longer datagrams are fragmented
-     * @param random nobody else can guess its numbers
-     * @param sink takes packets
+     * @param addresses the host's addresses
+     * @param mtu the maximum packet size in bytes; longer datagrams are fragmented
+     * @param random a source of unpredictable numbers
+     * @param sink receives the outgoing packets
      */
     public UdpStack(List<IpAddress> addresses, int mtu, RandomGenerator random, PacketSink sink) {
         super(addresses, random);
@@ -50,17 +53,17 @@ public final class UdpStack extends Flows {
     }
 
     /**
-     * Opens a port.
+     * Binds a port.
      *
-     * @param address null: at all addresses
-     * @param port 0: any that is free
-     * @param changed runs whenever something has arrived, and at the end
-     * @return null if it is open already
+     * @param address the local address, or null for all addresses
+     * @param port the local port, or 0 for any free port
+     * @param changed called when a datagram arrives and when the port is closed
+     * @return the port, or null if it is in use
      */
     public @Nullable UdpPort open(@Nullable IpAddress address, int port, Runnable changed) {
         int own = port;
         while (own == 0 || port == 0 && ports.containsKey(own)) {
-            own = Ports.any(random); // one that nobody can foresee (RFC 6056)
+            own = Ports.any(random); // Port randomization (RFC 6056).
         }
         if (ports.containsKey(own)) {
             return null;
@@ -74,7 +77,7 @@ public final class UdpStack extends Flows {
         ports.remove(port.port(), port);
     }
 
-    /** The longest datagram to an address that goes as one packet, in bytes. */
+    /** Returns the longest datagram that can be sent to an address without fragmentation, in bytes. */
     public int longest(IpAddress to) {
         return paths.to(to).mtu() - IpHeader.length(to) - UdpHeader.LENGTH;
     }
@@ -131,7 +134,7 @@ public final class UdpStack extends Flows {
         return at + length;
     }
 
-    /** Takes a packet. One that is damaged, or for somebody else, is passed over. */
+    /** Processes a received packet. A packet that is corrupt or addressed to another host is ignored. */
     public void take(Memory arrived, int bytes, long nowNanos) {
         paths.expire(nowNanos);
         int at = Transport.at(arrived, bytes);
@@ -183,7 +186,9 @@ public final class UdpStack extends Flows {
                         + InternetChecksum.sum(arrived, at, length));
     }
 
-    /** Says that nobody listens there (RFC 1122 section 4.1.3.1), unless it has to say so too often (RFC 4443 section 2.4). */
+    /**
+     * Sends an ICMP port unreachable error (RFC 1122 section 4.1.3.1), subject to a rate limit (RFC 4443 section 2.4).
+     */
     private void refuse(Memory arrived, int bytes, long nowNanos) {
         IpAddress own = IpHeader.destination(arrived, 0);
         IpAddress sender = IpHeader.source(arrived, 0);

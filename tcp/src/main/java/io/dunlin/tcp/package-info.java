@@ -1,6 +1,6 @@
 /**
- * TCP (RFC 9293) as a pure core: it is given packets and the time, and gives packets. {@link io.dunlin.tcp.TcpStack} is where to begin. It has no threads, clocks or sockets, and one
- * thread at a time calls it.
+ * TCP (RFC 9293) and UDP as pure state machines, which take packets and the time as input and produce packets. Start
+ * with {@link io.dunlin.tcp.TcpStack}. The package has no threads, clocks or sockets, and is not thread-safe.
  */
 @NullMarked
 package io.dunlin.tcp;

@@ -38,7 +38,10 @@ final class Deadline {
         return remaining() == 0;
     }
 
-    /** Waits for a condition of the host's lock, which the caller holds. An interrupt only stays set on the thread. */
+    /**
+     * Waits for a condition of the host's lock, which the caller holds. An interrupt is not thrown, but the thread's
+     * interrupt status is preserved.
+     */
     void awaitUninterruptibly(SocketHost host, Condition condition) {
         boolean isInterrupted = Thread.interrupted();
         try {

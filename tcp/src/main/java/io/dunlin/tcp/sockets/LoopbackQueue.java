@@ -13,10 +13,13 @@ final class LoopbackQueue {
     private static final int MAX_PACKET = 65_535;
     private static final int CAPACITY = 4 << 16;
 
-    /** Each packet follows its length. Null until the first packet, because most hosts never use loopback. */
+    /**
+     * The queued packets, each preceded by its length. Null until the first packet, because most hosts never use
+     * loopback.
+     */
     private @Nullable Memory packets;
 
-    /** The protocols expect a packet at the start of its memory. */
+    /** The buffer for the packet being delivered, because the protocols expect a packet at offset 0. */
     private @Nullable Memory current;
 
     private int head;

@@ -3,9 +3,9 @@ package io.dunlin.tcp.sockets;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 
-/** What names stand for. */
+/** Resolves host names to addresses. */
 @FunctionalInterface
 public interface Names {
-    /** Returns the addresses of a host, the best first; none if nobody has that name. May wait. */
+    /** Returns the addresses of a host in order of preference, or an empty list if the name is unknown. May block. */
     List<IpAddress> find(String host);
 }

@@ -36,7 +36,7 @@ public final class OverlayDatagramSocket implements AutoCloseable {
     private volatile @Nullable InetSocketAddress peer; // written under the host's lock
     private boolean isClosed; // guarded by the host's lock
 
-    /** A datagram that has arrived, and who sent it. */
+    /** A received datagram and its sender. */
     public record Datagram(InetSocketAddress sender, ByteBuffer data) {
         public Datagram {
             data = data.slice().asReadOnlyBuffer();
@@ -47,7 +47,7 @@ public final class OverlayDatagramSocket implements AutoCloseable {
             return data.duplicate();
         }
 
-        /** A copy of the data. */
+        /** Returns a copy of the payload. */
         public byte[] toBytes() {
             var bytes = new byte[data.remaining()];
             data().get(bytes);
@@ -92,11 +92,11 @@ public final class OverlayDatagramSocket implements AutoCloseable {
         }
     }
 
-    /** Sends to the address that this is {@linkplain #connect connected} to. */
+    /** Sends a datagram to the {@linkplain #connect connected} peer. */
     public void send(byte[] data) throws IOException {
         InetSocketAddress remote = peer;
         if (remote == null) {
-            throw new SocketException("Not connected: name the receiver");
+            throw new SocketException("Not connected: specify a destination address");
         }
         send(data, remote);
     }
@@ -141,7 +141,7 @@ public final class OverlayDatagramSocket implements AutoCloseable {
 
     private void requireNoRefusal() throws PortUnreachableException {
         if (port.takeRefusal()) {
-            throw new PortUnreachableException("Nobody listens on UDP port of " + peer);
+            throw new PortUnreachableException("UDP port unreachable: " + peer);
         }
     }
 
@@ -153,8 +153,8 @@ public final class OverlayDatagramSocket implements AutoCloseable {
     /**
      * Waits for a datagram. Interrupting a virtual thread closes the socket; a platform thread keeps waiting.
      *
-     * @throws SocketTimeoutException none has come in time
-     * @throws PortUnreachableException nobody listens where this is connected to
+     * @throws SocketTimeoutException if no datagram arrives in time
+     * @throws PortUnreachableException if the connected peer's port is closed
      */
     public Datagram receive(Duration patience) throws IOException {
         Deadline deadline = host.deadline(patience);

@@ -5,7 +5,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 
-/** A socket that listens on the overlay. */
+/** A server socket that listens on the overlay network. */
 final class OverlayServerSocket extends ServerSocket {
     private final SocketHost host;
 

@@ -7,9 +7,9 @@ import java.net.ServerSocket;
 import javax.net.ServerSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Makes sockets that listen on the overlay. */
+/** Creates server sockets that listen on the overlay network. */
 final class OverlayServerSocketFactory extends ServerSocketFactory {
-    private static final int BACKLOG = 50; // as java.net.ServerSocket's
+    private static final int BACKLOG = 50; // The default of java.net.ServerSocket.
 
     private final SocketHost host;
 

@@ -7,7 +7,7 @@ import java.net.Socket;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Makes sockets that dial on the overlay. Names are looked up there as well. */
+/** Creates sockets that connect, and resolve host names, through the overlay network. */
 final class OverlaySocketFactory extends SocketFactory {
     private final SocketHost host;
 

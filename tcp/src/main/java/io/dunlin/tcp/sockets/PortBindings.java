@@ -36,7 +36,7 @@ final class PortBindings {
             this.isReusable = isReusable;
         }
 
-        /** Returns null for the wildcard address. */
+        /** Returns the bound address, or null for the wildcard address. */
         @Nullable
         IpAddress address() {
             return address;
@@ -89,7 +89,10 @@ final class PortBindings {
         return binding;
     }
 
-    /** Offers the unbound ephemeral ports, starting at a random one (RFC 6056), and returns the first result. Returns null if none was suitable. */
+    /**
+     * Tries the unbound ephemeral ports, starting at a random one (RFC 6056). Returns the first non-null result, or
+     * null if no port was suitable.
+     */
     <T> @Nullable T tryEphemeralPorts(IntFunction<@Nullable T> attempt) {
         int first = random.nextInt(EPHEMERAL_PORTS);
         for (int i = 0; i < EPHEMERAL_PORTS; i++) {

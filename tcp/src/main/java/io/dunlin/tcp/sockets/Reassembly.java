@@ -15,39 +15,41 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts packets together that arrive in fragments (RFC 791 section 3.2, RFC 8200 section 4.5), in whichever order. Fragments that overlap cost their packet (RFC 5722). Thread-safe: all hosts of a node share one instance, so that the memory limit holds for the node.
+ * Reassembles fragmented packets (RFC 791 section 3.2, RFC 8200 section 4.5). Fragments may arrive in any order, and
+ * overlapping fragments cause the whole packet to be dropped (RFC 5722). Thread-safe: all hosts of a node share one
+ * instance, so that the memory limit applies per node.
  *
- * <p>Bounded as Linux is: by bytes, where the packet that began first makes room, and by time.
+ * <p>As on Linux, incomplete packets are limited by a timeout and by their total size, and the oldest is evicted first.
  */
 final class Reassembly {
-    /** As Linux's ipfrag_high_thresh. */
+    /** The maximum memory for fragments in bytes, equal to Linux's ipfrag_high_thresh. */
     static final int MOST_WAITING = 4 << 20;
 
-    /** As Linux's ipfrag_time. */
+    /** The reassembly timeout, equal to Linux's ipfrag_time. */
     static final long PATIENCE = TimeUnit.SECONDS.toNanos(30);
 
-    /** What an empty fragment counts for. */
+    /** The overhead charged per fragment, in bytes. */
     private static final int EACH = 128;
 
     private static final int UNIT = 8;
     private static final int HOP_LIMIT = 64;
     private static final int MOST_BYTES = 65_535;
 
-    /** The packet that began first comes first. */
+    /** The incomplete packets, oldest first. */
     private final Map<Id, Parts> packets = new LinkedHashMap<>();
 
     private int waiting;
 
-    /** What the fragments of one packet have in common. */
+    /** The key that identifies the fragments of one packet. */
     private record Id(Object scope, IpAddress from, IpAddress to, int protocol, int identification) {}
 
-    /** What has come of a packet, by offset. */
+    /** The fragments of one packet received so far, by offset. */
     private static final class Parts {
         private final NavigableMap<Integer, byte[]> parts = new TreeMap<>();
         private final long began;
         private int bytes;
 
-        /** Of the whole; 0: the last fragment has not come. */
+        /** The total payload length, or 0 until the last fragment arrives. */
         private int length;
 
         Parts(long began) {
@@ -58,7 +60,9 @@ final class Reassembly {
             return bytes + parts.size() * EACH;
         }
 
-        /** Whether a fragment is legal beside the others. */
+        /**
+         * Returns whether a fragment is consistent with the others: it must not overlap them or extend past the end.
+         */
         boolean isLegal(int offset, int size, boolean isLast) {
             Map.Entry<Integer, byte[]> before = parts.lowerEntry(offset);
             Integer after = parts.ceilingKey(offset);
@@ -74,7 +78,7 @@ final class Reassembly {
         }
     }
 
-    /** Whether a packet is one of several parts. */
+    /** Returns whether a packet is a fragment. */
     static boolean isFragment(Memory packet, int bytes) {
         return Ipv4Header.checkLength(bytes) && IpHeader.version(packet, 0) == 4
                 ? Ipv4Header.isFragment(packet, 0)
@@ -84,10 +88,10 @@ final class Reassembly {
     }
 
     /**
-     * Takes a fragment, which is copied.
+     * Adds a copy of a fragment.
      *
      * @param scope identifies the receiving host, because different networks can use the same addresses
-     * @return the packet, if this was what it lacked; null: it is not whole yet, or the fragment is illegal
+     * @return the reassembled packet, or null if it is still incomplete or the fragment is invalid
      */
     synchronized @Nullable Memory add(Object scope, Memory packet, int bytes, long nowNanos) {
         forgetOld(nowNanos);
@@ -124,7 +128,7 @@ final class Reassembly {
     private @Nullable Memory add(Id id, int offset, byte[] data, boolean isLast, long nowNanos) {
         Parts parts = packets.computeIfAbsent(id, _ -> new Parts(nowNanos));
         if (parts.has(offset, data.length)) {
-            return null; // it has come twice
+            return null; // Ignore a duplicate.
         }
         if (!parts.isLegal(offset, data.length, isLast)) {
             forget(id);
@@ -168,7 +172,7 @@ final class Reassembly {
         }
     }
 
-    /** Bytes that fragments take up. */
+    /** Returns the memory used by buffered fragments, in bytes. */
     synchronized int waiting() {
         return waiting;
     }

@@ -14,14 +14,15 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node's worker sees of a {@link SocketHost}. When the worker asks for packets, TCP writes data straight into the worker's batch, up to 64 KB as one packet; what arrives, TCP
- * reads where it lies. Packets that are sent at another time, such as acknowledgments and datagrams, wait in the {@link MemoryDevice}.
+ * The packet device through which a node's worker drives a {@link SocketHost}. When the worker polls, TCP writes data
+ * directly into the worker's batch, as GSO packets of up to 64 KB, and it reads incoming packets in place. Packets sent
+ * between polls, such as acknowledgments and datagrams, are queued in the {@link MemoryDevice}.
  */
 final class SocketDevice implements PacketDevice, Outlet {
-    /** The most that one call sends to the underlay: the payload of a UDP datagram over IPv4. */
+    /** The maximum number of bytes in one send call to the underlay, which is the payload limit of UDP over IPv4. */
     private static final int MOST_AT_ONCE = 65_507;
 
-    /** More than VXLAN (22) and encryption (24 and 21) put around a packet. */
+    /** An upper bound on the encapsulation overhead per packet: VXLAN (22 bytes) plus encryption (24 and 21 bytes). */
     private static final int AROUND = 72;
 
     private static final int MOST_BYTES = 65_535;
@@ -29,19 +30,19 @@ final class SocketDevice implements PacketDevice, Outlet {
     /** Senders of datagrams wait above this many queued bytes. It is a quarter of the queue, which leaves space for the fragments of the last datagram and for TCP. */
     private static final int CONGESTED_BYTES = 128 << 10;
 
-    /** What the queue needs for a packet beside its bytes, at most. */
+    /** The maximum overhead per packet in the queue, in bytes. */
     private static final int QUEUE_OVERHEAD = 16;
 
     private final MemoryDevice queue;
     private final SocketHost host;
     private final int mostSegments;
 
-    /** A packet that is in no batch. Under the host's lock, as the next two. */
+    /** The buffer for a packet that is not in a batch. This field and the next two are guarded by the host's lock. */
     private final Memory single = Memory.of(new byte[MOST_BYTES]);
 
     private final ByteBuffer singleBytes = single.segment().asByteBuffer();
 
-    /** Where data goes now; null: nowhere. */
+    /** The batch that the worker is currently filling, or null between polls. */
     private @Nullable PacketBatch batch;
 
     private final LoopbackQueue loopback = new LoopbackQueue();
@@ -51,7 +52,7 @@ final class SocketDevice implements PacketDevice, Outlet {
 
     private volatile Signal worker = () -> {};
 
-    /** Whether data waits to be asked for. */
+    /** Whether the host has data for the worker to fetch. */
     private volatile boolean isReady;
 
     SocketDevice(MemoryDevice queue, SocketHost host) {
@@ -60,9 +61,9 @@ final class SocketDevice implements PacketDevice, Outlet {
         this.mostSegments = Math.clamp(MOST_AT_ONCE / (queue.mtu() + AROUND), 1, PacketBatch.MAX_SEGMENTS);
     }
 
-    // ------------------------------------------------------------------ for the host
+    // ------------------------------------------------------------------ called by the host
 
-    /** Has the worker ask for packets. */
+    /** Signals the worker to poll this device. */
     void call() {
         isReady = true;
         worker.raise();
@@ -81,7 +82,7 @@ final class SocketDevice implements PacketDevice, Outlet {
         return queuedBytes > CONGESTED_BYTES;
     }
 
-    /** Where the next packet goes; null: by way of the queue. */
+    /** Returns the batch for the next packet, or null if the packet must go through the queue. */
     private @Nullable PacketBatch open() {
         return batch == null || batch.isFull() ? null : batch;
     }
@@ -118,7 +119,7 @@ final class SocketDevice implements PacketDevice, Outlet {
         }
     }
 
-    /** Sends a packet by way of the queue. One that finds no room is lost, as on any network. */
+    /** Sends a packet through the queue. If the queue is full, the packet is dropped. */
     void sendSingle(ByteBuffer packet) {
         if (!host.isDetached()) {
             queuedBytes += packet.remaining() + QUEUE_OVERHEAD;
@@ -126,14 +127,14 @@ final class SocketDevice implements PacketDevice, Outlet {
         }
     }
 
-    // ------------------------------------------------------------------ for the worker
+    // ------------------------------------------------------------------ called by the worker
 
     @Override
     public int receive(PacketBatch into) {
         host.lock();
         try {
             isReady = false;
-            queuedBytes = 0; // The MemoryDevice asks only after it has emptied its queue.
+            queuedBytes = 0; // The MemoryDevice calls this method only after it has emptied its queue.
             batch = into;
             int before = into.slotsUsed();
             host.resume();

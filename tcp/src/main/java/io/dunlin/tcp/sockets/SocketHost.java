@@ -29,16 +29,22 @@ import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sockets of one host on an overlay: its TCP and UDP, and the thread that has connections do what is due. Any thread may use the sockets. A virtual thread that waits for one holds no
- * platform thread.
+ * The sockets of one host on an overlay network: its TCP and UDP stacks, and the thread that runs their timers.
+ * Thread-safe. A virtual thread that blocks on a socket does not pin its carrier thread.
  */
 public final class SocketHost implements AutoCloseable {
     private static final long LONGEST_NAP = TimeUnit.SECONDS.toNanos(10);
 
-    /** So late may the thread be. While packets pass, who takes the lock does what is due: each wake-up of the thread would cost more than a packet. */
+    /**
+     * The minimum sleep of the timer thread, which bounds how late a timer fires. Under traffic, any thread that takes
+     * the lock runs the expired timers, because waking the timer thread costs more than processing a packet.
+     */
     private static final long LEAST_NAP = TimeUnit.MILLISECONDS.toNanos(4);
 
-    /** The first poll may have passed the queue already, the second one empties it, and the third one proves that the batch of the second has been sent. */
+    /**
+     * The number of polls that guarantee a flush. The first may already have passed the queue, the second empties it,
+     * and the third proves that the second's batch was sent.
+     */
     private static final int POLLS_TO_FLUSH = 3;
 
     private final SocketDevice device;
@@ -53,7 +59,7 @@ public final class SocketHost implements AutoCloseable {
     private final Reassembly fragments;
     private final Thread thread;
 
-    /** Tells this host's fragments from those of other hosts of the node. */
+    /** Distinguishes this host's fragments from those of the node's other hosts. */
     private final Object fragmentScope = new Object();
 
     /** Signaled whenever the lock is released while {@link #observers} is positive. */
@@ -61,13 +67,13 @@ public final class SocketHost implements AutoCloseable {
 
     // Guarded by the lock.
 
-    /** The memory that UDP writes each of its packets into, known from the first one on. */
+    /** A view of the buffer into which UDP writes its packets, created for the first packet. */
     private ByteBuffer udpPacket = ByteBuffer.allocate(0);
 
-    /** Until when the thread sleeps, unless a packet comes. */
+    /** The time at which the timer thread plans to wake up. */
     private long asleepUntil;
 
-    /** When the lock was taken. */
+    /** The time at which the lock was acquired. */
     private long began;
 
     /** The number of times that the worker has fetched packets. */
@@ -75,18 +81,18 @@ public final class SocketHost implements AutoCloseable {
 
     private int observers;
 
-    /** Whether sockets fail. Packets still pass until the host is detached, so that resets can leave. */
+    /** Whether socket calls fail. Packets still pass until the host is detached, so that resets can be sent. */
     private volatile boolean isClosed;
 
     private volatile boolean isDetached;
 
     /**
-     * Begins to take the device's packets: nobody else is to read them.
+     * Starts a host that takes over the device's packets. Nothing else may read from the device.
      *
-     * @param name for its thread
-     * @param addresses the host's own
-     * @param nanoClock monotonic
-     * @param random nobody else can guess its numbers
+     * @param name the name for the timer thread
+     * @param addresses the host's addresses
+     * @param nanoClock a monotonic clock, in nanoseconds
+     * @param random a source of unpredictable numbers
      */
     public SocketHost(
             String name,
@@ -98,7 +104,7 @@ public final class SocketHost implements AutoCloseable {
         this(name, device, addresses, names, nanoClock, random, BufferBudget.ofHeap());
     }
 
-    /** Starts a host as the other constructor does, whose connections and flows are charged to a shared budget. */
+    /** Starts a host like the other constructor, but charges its connections and flows to a shared budget. */
     public SocketHost(
             String name,
             MemoryDevice device,
@@ -144,7 +150,7 @@ public final class SocketHost implements AutoCloseable {
         device.sendSingle(udpPacket.limit(bytes).position(0));
     }
 
-    /** Connections have something to do now and then, though no packet comes. */
+    /** Runs the timer thread, which fires the connections' timers while no packets arrive. */
     private void run() {
         while (!isDetached) {
             LockSupport.parkNanos(nap());
@@ -165,21 +171,21 @@ public final class SocketHost implements AutoCloseable {
         }
     }
 
-    // ------------------------------------------------------------------ for the device, under the lock
+    // ------------------------------------------------------------------ called by the device, under the lock
 
-    /** There is room for data. */
+    /** Resumes sending, because the worker is polling for packets. */
     void resume() {
         polls++;
         tcp.resume(now());
         tcpSockets.afterPoll();
     }
 
-    /** Takes a packet that carries TCP, whole or joined; false: it is another one. */
+    /** Processes a possibly coalesced TCP packet. Returns false if the packet is not TCP. */
     boolean take(PacketBatch batch, int index) {
         return tcp.take(batch, index, now());
     }
 
-    /** Takes any other packet, or a fragment of one. */
+    /** Processes a single packet or fragment of any protocol. */
     void take(Memory packet, int bytes) {
         long now = now();
         if (!Reassembly.isFragment(packet, bytes)) {
@@ -198,7 +204,7 @@ public final class SocketHost implements AutoCloseable {
         sctp.take(packet, bytes);
     }
 
-    // ------------------------------------------------------------------ for sockets
+    // ------------------------------------------------------------------ called by sockets
 
     Condition newCondition() {
         return lock.newCondition();
@@ -260,18 +266,18 @@ public final class SocketHost implements AutoCloseable {
     }
 
     /**
-     * Waits for a condition of the lock, and may return early. Waiting releases the lock, so it first starts what {@link #unlock} would: otherwise the caller could wait for the answer
-     * to a packet that nobody sends.
+     * Waits for a condition of the lock, and may return early. Waiting releases the lock, so this first triggers the
+     * same work as {@link #unlock}. Otherwise the caller could wait for the reply to a packet that is never sent.
      *
-     * @param nanos the longest wait, or {@link Deadline#UNLIMITED}
-     * @return the rest of that time
+     * @param nanos the maximum time to wait, or {@link Deadline#UNLIMITED}
+     * @return the remaining time
      */
     @SuppressWarnings("WaitNotInLoop") // The callers loop.
     long await(Condition condition, long nanos) throws InterruptedException {
         if (!device.loopback().isEmpty()) {
             device.loopback().deliverTo(this);
             activity.signalAll();
-            return nanos; // That may have been what the caller is waiting for.
+            return nanos; // The delivery may have satisfied the caller's condition.
         }
         wake(advanceAlarm(), hasOutput());
         try {
@@ -336,8 +342,8 @@ public final class SocketHost implements AutoCloseable {
     }
 
     /**
-     * Does something with the host's TCP while nobody else does: for other faces than Java's sockets. What runs whenever a connection has changed runs like that too, so neither is to
-     * wait for anything.
+     * Runs an action on the host's TCP stack while holding the host's lock, for APIs other than Java sockets.
+     * Connection callbacks run under the same lock. Neither may block.
      */
     public <T extends @Nullable Object> T withTcp(Function<TcpStack, T> action) {
         lock();
@@ -348,7 +354,10 @@ public final class SocketHost implements AutoCloseable {
         }
     }
 
-    /** The same for the host's UDP. To send many datagrams, do it in one call: each takes the lock. */
+    /**
+     * Runs an action on the host's UDP stack while holding the host's lock. To send many datagrams, use one call, so
+     * that the lock is acquired only once.
+     */
     public <T extends @Nullable Object> T withUdp(Function<UdpStack, T> action) {
         lock();
         try {
@@ -358,7 +367,7 @@ public final class SocketHost implements AutoCloseable {
         }
     }
 
-    /** The same for SCTP that the host passes on. */
+    /** Runs an action on the host's SCTP relay while holding the host's lock. */
     public <T extends @Nullable Object> T withSctp(Function<SctpRelay, T> action) {
         lock();
         try {
@@ -381,11 +390,11 @@ public final class SocketHost implements AutoCloseable {
         return udp;
     }
 
-    /** Finds out what a name stands for on the overlay. May wait. */
+    /** Resolves a host name on the overlay network. May block. */
     public InetAddress resolve(String host) throws UnknownHostException {
         List<IpAddress> found = names.find(host);
         if (found.isEmpty()) {
-            throw new UnknownHostException(host + ": no network of this endpoint knows that name");
+            throw new UnknownHostException(host + ": name not found in any network of this endpoint");
         }
         return InetAddress.getByAddress(host, found.getFirst().toInetAddress().getAddress());
     }
@@ -397,32 +406,32 @@ public final class SocketHost implements AutoCloseable {
                 : address;
     }
 
-    /** Returns the socket layer of the host's TCP, for other APIs than {@code java.net}. */
+    /** Returns the socket layer of the host's TCP, for APIs other than {@code java.net}. */
     public TcpSockets tcpSockets() {
         return tcpSockets;
     }
 
-    /** Makes sockets that dial on the overlay. */
+    /** Returns a factory for sockets that connect through the overlay network. */
     public SocketFactory socketFactory() {
         return new OverlaySocketFactory(this);
     }
 
-    /** Makes sockets that listen on the overlay. */
+    /** Returns a factory for server sockets that listen on the overlay network. */
     public ServerSocketFactory serverSocketFactory() {
         return new OverlayServerSocketFactory(this);
     }
 
     /**
-     * Opens a UDP port.
+     * Opens a UDP socket.
      *
-     * @param port 0: any that is free
-     * @throws BindException it is open already
+     * @param port the local port, or 0 for any free port
+     * @throws BindException if the port is in use
      */
     public OverlayDatagramSocket datagramSocket(int port) throws BindException {
         return new OverlayDatagramSocket(this, port);
     }
 
-    /** Makes all further calls of sockets fail. */
+    /** Makes all further socket calls fail. */
     void refuseCalls() {
         isClosed = true;
     }
@@ -434,7 +443,10 @@ public final class SocketHost implements AutoCloseable {
         sctp.closeAll();
     }
 
-    /** Closes all sockets at once, without waiting for data or resets to leave. {@link SocketHosts#shutDown} does wait, and closing an endpoint calls that first. */
+    /**
+     * Closes all sockets immediately, without waiting for data or resets to be sent. {@link SocketHosts#shutDown} does
+     * wait, and closing an endpoint calls that first.
+     */
     @Override
     public void close() {
         refuseCalls();
@@ -449,12 +461,12 @@ public final class SocketHost implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    /** Whether its sockets have come to their end. */
+    /** Returns whether the host's sockets have been closed. */
     public boolean isClosed() {
         return isClosed;
     }
 
-    /** Returns whether the device may be closed, so that nothing can be sent any more. */
+    /** Returns whether the host is detached from its device, so that nothing can be sent any more. */
     boolean isDetached() {
         return isDetached;
     }

@@ -12,29 +12,41 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Opens the {@link SocketHost}s of one node, which share its memory limits, and shuts them down without losing data. Thread-safe.
+ * Opens the {@link SocketHost}s of one node, which share its memory limits, and shuts them down without losing data.
+ * Thread-safe.
  *
- * <p>A kernel goes on sending after a program has exited. A TCP in user space cannot, so {@link #shutDown} does that work first, while the node's workers and routes still exist:
- *
+ * <p>A kernel keeps sending after a program has exited. A TCP stack in user space cannot, so {@link #shutDown} does
+ * that work first, while the node's workers and routes still exist:
  * <ol>
- *   <li>It waits until the peers have acknowledged the data of all connections whose output is closed. Sockets work as usual meanwhile.
+ *   <li>It waits until the peers have acknowledged the data of all connections whose output is closed. Sockets work as
+ *       usual meanwhile.
  *   <li>It waits briefly for the acknowledgments of their FINs.
  *   <li>It marks all hosts as closed, so that their sockets fail.
  *   <li>It resets the remaining connections, a few at a time, and waits until a worker has sent the resets.
- *   <li>It lets the hosts answer a little longer, because a peer that missed a segment accepts a reset only after a challenge ACK (RFC 5961 section 3.2).
+ *   <li>It lets the hosts respond a little longer, because a peer that missed a segment accepts a reset only after a
+ *       challenge ACK (RFC 5961 section 3.2).
  * </ol>
  */
 public final class SocketHosts {
-    /** Allows two retransmissions. A peer that has acknowledged all data and stays silent for longer is not worth the whole drain timeout. */
+    /**
+     * The time to wait for FINs to be acknowledged, which allows two retransmissions. A peer that has acknowledged all
+     * data and stays silent for longer does not justify the whole drain timeout.
+     */
     private static final Duration FIN_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Only a worker that is stuck takes this long to fetch the resets. */
+    /** The time limit for sending the resets. Only a stuck worker takes this long. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Also lets the resets arrive before the peers' nodes learn that the endpoint is gone, and drop its packets. */
+    /**
+     * How long the hosts keep responding to challenge ACKs. This also lets the resets arrive before the peers' nodes
+     * learn that the endpoint is gone and drop its packets.
+     */
     private static final Duration CHALLENGE_TIME = Duration.ofMillis(100);
 
-    /** Fits easily into the device's queue, which drops packets when it is full. */
+    /**
+     * The number of resets sent at a time. They fit easily into the device's queue, which drops packets when it is
+     * full.
+     */
     private static final int RESETS_PER_FLUSH = 128;
 
     private final LongSupplier nanoClock;

@@ -3,7 +3,7 @@ package io.dunlin.tcp.sockets;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** What arrives at a socket. */
+/** The input stream of a socket. */
 final class SocketInput extends InputStream {
     private final SocketOverTcp socket;
 

@@ -3,7 +3,7 @@ package io.dunlin.tcp.sockets;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** What goes out of a socket. */
+/** The output stream of a socket. */
 final class SocketOutput extends OutputStream {
     private final SocketOverTcp socket;
 

@@ -53,7 +53,7 @@ final class SocketOverTcp extends SocketImpl {
         changed.signalAll();
     }
 
-    /** Starts a timeout, where 0 means none. */
+    /** Returns the deadline for a timeout in milliseconds, where 0 means no timeout. */
     private Deadline deadline(int millis) {
         return millis == 0 ? host.noDeadline() : host.deadline(Duration.ofMillis(millis));
     }
@@ -93,7 +93,11 @@ final class SocketOverTcp extends SocketImpl {
         connect(new InetSocketAddress(remote, port), 0);
     }
 
-    /** Resolves names on the overlay: programs that take a socket factory leave that to the socket, or have asked the host in vain. {@link java.net.Socket} closes itself on failure. */
+    /**
+     * Connects, and resolves an unresolved address on the overlay network. Programs that use a socket factory either
+     * leave resolution to the socket, or have already failed to resolve the name on the host. {@link java.net.Socket}
+     * closes itself on failure.
+     */
     @Override
     protected void connect(SocketAddress endpoint, int timeoutMillis) throws IOException {
         InetSocketAddress remote = host.resolve((InetSocketAddress) endpoint);
@@ -120,7 +124,7 @@ final class SocketOverTcp extends SocketImpl {
             TcpConnection attempt = host.tcpSockets().connect(remote, local, this::signal);
             adopt(attempt);
             if (!remote.getAddress().isAnyLocalAddress()) {
-                address = remote.getAddress(); // This one carries the name that was dialed.
+                address = remote.getAddress(); // Keep the caller's InetAddress, which carries the host name.
             }
             return attempt;
         } finally {
@@ -128,7 +132,7 @@ final class SocketOverTcp extends SocketImpl {
         }
     }
 
-    /** Returns false if the deadline expires first. */
+    /** Waits for the handshake to finish. Returns false if the deadline expires first. */
     private boolean awaitHandshake(TcpConnection attempt, Deadline deadline) throws IOException {
         host.lock();
         try {
@@ -241,7 +245,7 @@ final class SocketOverTcp extends SocketImpl {
         host.lock();
         try {
             if (hasReadEof) {
-                return -1; // The JDK keeps saying so after close.
+                return -1; // The JDK also keeps returning -1 after close.
             }
             TcpConnection mine = connection();
             Deadline deadline = deadline(settings.timeoutMillis());

@@ -13,22 +13,26 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries bytes both ways between a socket of the operating system, which does not block, and a connection on an overlay. Each side is read only as far as the other takes it, and the end
- * of one direction is passed on alone. Not thread-safe.
+ * Relays bytes in both directions between a non-blocking operating system socket and a connection on an overlay
+ * network. Each side is read only as fast as the other accepts data, and a half-close is propagated. Not thread-safe.
  *
- * <p>The relay keeps no data of an established connection: what the socket does not take stays in the connection's buffer, where the node's budget counts it and can reclaim it.
+ * <p>The relay buffers no data of an established connection. Data that the socket does not accept stays in the
+ * connection's buffer, where the node's budget counts it and can reclaim it.
  */
 public final class SocketRelay {
-    /** One relay fills the buffer so often each way before others have their turn. */
+    /** The maximum number of buffers that a relay transfers in each direction before yielding to other relays. */
     private static final int MOST_ROUNDS = 8;
 
-    /** After which the other side of a connection is asked whether it is still there: a queue that was full may have lost its reset. */
+    /**
+     * The keep-alive idle time for relayed connections. Probes are needed because the peer's RST may have been dropped
+     * by a full queue.
+     */
     public static final Duration SILENCE = Duration.ofMinutes(1);
 
-    /** More of the socket than that waits until the connection is established. */
+    /** The maximum number of bytes read from the socket before the connection is established. */
     private static final int MOST_EARLY = 1 << 14;
 
-    /** The heap taken by the relay, its owner, the channel and its selection key, in bytes. */
+    /** The heap used by the relay, its owner, the channel and its selection key, in bytes. */
     private static final int OBJECTS = 1100;
 
     private static final int MIN_OFFER = 1 << 14;
@@ -41,49 +45,59 @@ public final class SocketRelay {
     private final KernelSendBuffer sendBuffer;
 
     /**
-     * What goes to the connection before it is established, so that it leaves with the last word of the handshake. It is kept until then, as another connection may have to take this one's
-     * place. Null afterwards.
+     * The data written before the connection is established, so that it is sent with the final ACK of the handshake. It
+     * is retained in case another connection replaces this one, and is null once the connection is established.
      */
     private byte @Nullable [] early;
 
-    /** How much of that the connection has taken. */
+    /** The number of bytes of {@link #early} that the connection has accepted. */
     private int earlyTaken;
 
-    /** Whether the socket ended before the connection was established; under the host's lock. */
+    /** Whether the socket reached end of stream before the connection was established. Guarded by the host's lock. */
     private boolean isEndOwed;
 
-    /** How much of the last peek the socket has taken. It is skipped when the host's lock is next held, which saves taking the lock once more. */
+    /**
+     * The number of peeked bytes that the socket has accepted. They are skipped the next time the host's lock is held,
+     * which saves one lock acquisition.
+     */
     private int delivered = NOT_PEEKED;
 
-    /** The most to offer the socket at once. It follows what the socket takes, since the rest is copied in vain. */
+    /**
+     * The maximum number of bytes per socket write. It adapts to what the socket accepts, because copying more is
+     * wasted.
+     */
     private int offer = MAX_OFFER;
 
-    /** Whether the socket took less than it was offered, and has not become ready since. */
+    /** Whether the last socket write was partial, and the socket has not become ready since. */
     private boolean isSocketFull;
 
-    /** Whether the last read took all that the connection will say until it changes. */
+    /** Whether the last peek drained the connection, so that nothing more is available until it changes. */
     private boolean isReadOut;
 
-    /** Whether the socket had nothing more to read, and has not become ready since. */
+    /** Whether the socket has been drained, and has not become ready since. */
     private boolean isSocketRead;
 
-    /** Whether the connection took no more; under the host's lock. */
+    /** Whether the connection's send buffer is full. Guarded by the host's lock. */
     private boolean isWaitingForRoom;
 
     private boolean isSocketOver;
     private boolean isConnectionOver;
     private int operations;
 
-    /** @param host has the connection */
+    /**
+     * Creates a relay for a socket.
+     *
+     * @param host the host that owns the connection
+     */
     public SocketRelay(SocketHost host, SocketChannel socket) {
         this(host, socket, new byte[0]);
     }
 
     /**
-     * Relays with something of its own in front.
+     * Creates a relay that sends a prefix before the socket's data.
      *
-     * @param host has the connection
-     * @param first goes to the connection before the socket's bytes
+     * @param host the host that owns the connection
+     * @param first the bytes to write to the connection first
      */
     public SocketRelay(SocketHost host, SocketChannel socket, byte[] first) {
         this.host = host;
@@ -92,18 +106,21 @@ public final class SocketRelay {
         this.early = first;
     }
 
-    /** Another connection takes the place of one that was never established. */
+    /** Restarts the relay for a new connection, which replaces one that was never established. */
     public void begin() {
         earlyTaken = 0;
     }
 
-    /** The socket has become ready. */
+    /** Notifies the relay that the socket has become ready. */
     public void ready() {
         isSocketRead = false;
         isSocketFull = false;
     }
 
-    /** Whether there may be something to carry that the connection has, after a change of it. For whoever has the lock of its host: most changes are acknowledgments. */
+    /**
+     * Returns whether a change of the connection may have given the relay work to do. Most changes are only
+     * acknowledgments. The caller must hold the host's lock.
+     */
     public boolean isConcerned(TcpConnection connection) {
         return connection.available() > 0
                 || connection.isEnded()
@@ -112,10 +129,11 @@ public final class SocketRelay {
     }
 
     /**
-     * Carries a short answer at once, which saves waking another thread. For whoever has the lock of the connection's host, while nobody is in {@link #carry}.
+     * Relays a short response on the calling thread, which avoids waking another thread. The caller must hold the
+     * host's lock, and no thread may be in {@link #carry}.
      *
-     * @param buffer room for the longest
-     * @return whether that was all there is to carry
+     * @param buffer a scratch buffer, whose length limits the size of the response
+     * @return whether nothing else remains to be relayed
      */
     public boolean answer(TcpConnection connection, byte[] buffer) {
         int available = connection.available();
@@ -128,7 +146,7 @@ public final class SocketRelay {
         try {
             var _ = send(data);
         } catch (IOException e) {
-            return false; // carry() meets the same failure, and ends the relay
+            return false; // carry() will hit the same failure and close the relay.
         } finally {
             connection.skip(data.position());
         }
@@ -136,11 +154,11 @@ public final class SocketRelay {
     }
 
     /**
-     * Carries what there is.
+     * Relays the available data in both directions.
      *
-     * @param buffer room for data on its way
-     * @return whether there may be more at once
-     * @throws IOException if one side has broken off
+     * @param buffer a scratch buffer
+     * @return whether more data may be available immediately
+     * @throws IOException if either side has failed or was reset
      */
     public boolean carry(TcpConnection connection, byte[] buffer) throws IOException {
         boolean hasMore = toSocket(connection, buffer);
@@ -148,12 +166,12 @@ public final class SocketRelay {
         return hasMore;
     }
 
-    /** What to wait for at the socket, as a {@link SelectionKey} has it. */
+    /** Returns the {@link SelectionKey} interest set for the socket. */
     public int operations() {
         return operations;
     }
 
-    /** Whether both sides have ended, and all was carried. */
+    /** Returns whether both sides have reached end of stream and all data has been relayed. */
     public boolean isOver() {
         return isSocketOver && isConnectionOver;
     }
@@ -188,7 +206,9 @@ public final class SocketRelay {
         return sent;
     }
 
-    /** Returns how many bytes there are for the socket now; -1 at the end of the stream. */
+    /**
+     * Peeks at the connection's data for the socket, and returns the number of bytes, or -1 at the end of the stream.
+     */
     private int peek(TcpConnection connection, byte[] buffer) throws IOException {
         host.lock();
         try {
@@ -196,7 +216,7 @@ public final class SocketRelay {
             int wanted = isSocketFull ? 0 : Math.min(offer, buffer.length);
             int bytes = connection.peek(buffer, 0, wanted);
             boolean isClosed = connection.state() == TcpState.CLOSED;
-            // In one look: an end that comes between two would pass for a break
+            // Check both under one lock, or a FIN that arrives in between would look like an abort.
             if (bytes == 0 && isClosed && connection.available() == 0) {
                 throw broken();
             }
@@ -207,7 +227,7 @@ public final class SocketRelay {
         }
     }
 
-    /** With the host's lock. */
+    /** Removes the bytes that the socket has accepted from the connection. The caller must hold the host's lock. */
     private void skipDelivered(TcpConnection connection) {
         if (delivered != NOT_PEEKED) {
             connection.skip(delivered);
@@ -216,19 +236,19 @@ public final class SocketRelay {
     }
 
     private static IOException broken() {
-        return new IOException("the connection has broken off");
+        return new IOException("the connection was aborted");
     }
 
-    /** Returns whether to wait for more of the socket. */
+    /** Relays data from the socket to the connection. Returns {@code OP_READ} to wait for more data, or 0. */
     private int toConnection(TcpConnection connection, byte[] buffer) throws IOException {
         int room = isSocketOver && early == null && delivered == NOT_PEEKED ? 0 : room(connection);
         for (int round = 0; round < MOST_ROUNDS && !isSocketOver && !isSocketRead; round++) {
             if (room == 0) {
-                return 0; // until the other side has taken some
+                return 0; // Stop reading until the peer acknowledges some data.
             }
             int wanted = Math.min(room, buffer.length);
             int bytes = socket.read(ByteBuffer.wrap(buffer, 0, wanted));
-            isSocketRead = bytes < wanted; // it gets ready when there is more: another read would cost as much
+            isSocketRead = bytes < wanted; // After a short read, wait for readiness instead of paying for another read.
             if (bytes != 0) {
                 isSocketOver = bytes < 0;
                 room = write(connection, buffer, bytes);
@@ -242,7 +262,8 @@ public final class SocketRelay {
         try {
             skipDelivered(connection);
             if (isConnectionOver && connection.state() == TcpState.CLOSED) {
-                socket.close(); // the stream was complete before the reset, so the kernel is to deliver what it has
+                // The stream was complete before the reset, so let the kernel deliver what it has buffered.
+                socket.close();
                 throw broken();
             }
             if (early != null) {
@@ -268,7 +289,7 @@ public final class SocketRelay {
         connection.chargeOverhead(OBJECTS + (early == null ? 0 : bytes.length));
     }
 
-    /** Returns how much the connection takes. With the host's lock. */
+    /** Returns how many bytes the connection accepts. The caller must hold the host's lock. */
     private int look(TcpConnection connection) {
         int room = connection.room();
         if (early != null) {
@@ -279,10 +300,10 @@ public final class SocketRelay {
     }
 
     /**
-     * Passes on what the socket has said.
+     * Writes data read from the socket to the connection.
      *
-     * @param bytes below 0: its end
-     * @return how much more the connection takes
+     * @param bytes the number of bytes, or a negative value at the end of the stream
+     * @return how many more bytes the connection accepts
      */
     private int write(TcpConnection connection, byte[] buffer, int bytes) {
         host.lock();

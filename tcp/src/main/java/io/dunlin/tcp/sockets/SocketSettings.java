@@ -74,7 +74,7 @@ final class SocketSettings {
         return isServer ? OF_SERVERS : DEFAULTS.keySet();
     }
 
-    /** Takes over the options of the listening socket, except for its timeout. */
+    /** Inherits the options of the listening socket, except for its timeout. */
     void inherit(SocketSettings listener) {
         values.putAll(listener.values);
     }
@@ -102,7 +102,10 @@ final class SocketSettings {
         }
     }
 
-    /** The JDK checks some ranges itself and leaves others to the kernel, which is why the exceptions differ. */
+    /**
+     * Validates an option value. The JDK checks some ranges itself and leaves others to the kernel, which is why the
+     * exceptions differ.
+     */
     private static int checked(SocketOption<?> option, int value) throws SocketException {
         if (option.equals(SO_LINGER)) {
             return Math.clamp(value, -1, MAX_LINGER);

@@ -24,17 +24,24 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operating system adds to TCP for its sockets: the rules for local addresses and ports, routing errors, and SO_LINGER. The {@code java.net} sockets and the Netty channels of a
- * {@link SocketHost} both use it, so they behave alike. Thread-safe.
+ * The socket layer that an operating system adds to TCP: the rules for local addresses and ports, routing errors, and
+ * SO_LINGER. The {@code java.net} sockets and the Netty channels of a {@link SocketHost} both use it, so they behave
+ * alike. Thread-safe.
  */
 public final class TcpSockets {
-    /** How long a connection attempt waits before {@link #requireNeighbor} is due. Linux gives up on ARP after the same time. */
+    /**
+     * How long a connection attempt waits before calling {@link #requireNeighbor}. Linux gives up on ARP after the same
+     * time.
+     */
     public static final Duration NEIGHBOR_TIMEOUT = Duration.ofSeconds(3);
 
     /** Linux's default somaxconn. */
     private static final int MAX_BACKLOG = 4096;
 
-    /** How many batches a close waits for its connection's data on a host that always has more to send. */
+    /**
+     * The maximum number of polls for which a close waits for its connection's data, on a host that always has more to
+     * send.
+     */
     private static final int MAX_POLLS_BEFORE_CLOSE = 8;
 
     private final SocketHost host;
@@ -45,7 +52,7 @@ public final class TcpSockets {
     private final PortBindings bindings;
     private final Queue<PendingClose> pendingCloses = new ArrayDeque<>();
 
-    /** The last step of a close, and the poll after which it runs at the latest. */
+    /** The last step of a close, and the latest poll after which it runs. */
     private record PendingClose(Runnable step, long lastPoll) {}
 
     TcpSockets(SocketHost host, List<IpAddress> addresses, Routes routes, RandomGenerator random) {
@@ -62,7 +69,10 @@ public final class TcpSockets {
         return bindings.bind(ownAddress(address), port == 0 ? unusedPort() : port, isReusable);
     }
 
-    /** The socket's peer is not known yet, so the port must not be that of any connection. */
+    /**
+     * Returns an ephemeral port that no connection uses. The socket's peer is not known yet, so the port cannot be
+     * shared.
+     */
     private int unusedPort() throws BindException {
         var used = new BitSet();
         host.tcp().connections().forEach(connection -> used.set(connection.localPort()));
@@ -73,7 +83,7 @@ public final class TcpSockets {
         return port;
     }
 
-    /** Returns null for the wildcard address. */
+    /** Validates a local address and returns it, or returns null for the wildcard address. */
     private @Nullable IpAddress ownAddress(InetAddress address) throws BindException {
         if (address.isAnyLocalAddress()) {
             return null;
@@ -87,7 +97,7 @@ public final class TcpSockets {
 
     /** Listens on a bound port, which is released when the listener is closed. The caller holds the host's lock. */
     TcpListener listen(Binding binding, int backlog, Runnable changed) throws BindException {
-        int capacity = Math.clamp(backlog, 1, MAX_BACKLOG) + 1; // Linux queues one more than it is asked to.
+        int capacity = Math.clamp(backlog, 1, MAX_BACKLOG) + 1; // Linux queues one more connection than the backlog.
         TcpListener listener = host.tcp().listen(binding.address(), binding.port(), capacity, () -> {
             binding.releaseIfListenerIsClosed();
             changed.run();
@@ -169,8 +179,9 @@ public final class TcpSockets {
     }
 
     /**
-     * Fails a connection attempt that has had no answer for {@link #NEIGHBOR_TIMEOUT} if nobody has the address. Checking earlier would fail attempts that are merely faster than the
-     * announcement of a new endpoint. May block briefly, and must be called without the host's lock.
+     * Fails a connection attempt that has had no response for {@link #NEIGHBOR_TIMEOUT}, if the address is unassigned.
+     * Checking earlier would fail attempts that merely race with the announcement of a new endpoint. May block briefly,
+     * and must be called without the host's lock.
      */
     public void requireNeighbor(InetAddress address) throws NoRouteToHostException {
         if (routes.isUnassigned(IpAddress.of(address))) {
@@ -196,7 +207,8 @@ public final class TcpSockets {
                 afterSending(connection::abort);
             } else {
                 connection.end();
-                afterSending(connection::close); // This resets it if there is unread data (RFC 2525 section 2.17).
+                // This resets the connection if it has unread data (RFC 2525 section 2.17).
+                afterSending(connection::close);
                 linger(connection, lingerSeconds);
             }
         } finally {
@@ -246,7 +258,7 @@ public final class TcpSockets {
         }
     }
 
-    /** Returns whether the worker has to come back to finish a close. The caller holds the host's lock. */
+    /** Returns whether the worker must poll again to finish a close. The caller holds the host's lock. */
     boolean hasPendingCloses() {
         return !pendingCloses.isEmpty();
     }

@@ -1,4 +1,6 @@
-/** Java's own sockets on an overlay: {@link io.dunlin.tcp.sockets.SocketHost} makes factories for them. */
+/**
+ * Standard Java sockets on an overlay network. {@link io.dunlin.tcp.sockets.SocketHost} provides the socket factories.
+ */
 @NullMarked
 package io.dunlin.tcp.sockets;
 
