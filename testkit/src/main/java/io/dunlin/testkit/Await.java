@@ -5,7 +5,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Waits for what other threads, processes or kernels bring about, and leaves them the processor. */
+/**
+ * Polls for a condition that another thread, process or the kernel makes true. Parks between polls, so as not to take
+ * the CPU from them.
+ */
 public final class Await {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(1);
@@ -13,25 +16,25 @@ public final class Await {
     private Await() {}
 
     /**
-     * Returns as soon as it is so.
+     * Waits until the condition is true.
      *
-     * @throws AssertionError if it is not within a minute
+     * @throws AssertionError if it is still false after one minute
      */
     public static void await(BooleanSupplier condition) {
         await(() -> "", condition);
     }
 
     /**
-     * Returns as soon as it is so.
+     * Waits until the condition is true.
      *
-     * @param state what is there instead, for who reads the failure
-     * @throws AssertionError if it is not within a minute
+     * @param state describes the current state, for the failure message
+     * @throws AssertionError if the condition is still false after one minute
      */
     public static void await(Supplier<String> state, BooleanSupplier condition) {
         long end = System.nanoTime() + LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new AssertionError("not within a minute: " + state.get());
+                throw new AssertionError("condition not met within one minute: " + state.get());
             }
             LockSupport.parkNanos(PAUSE.toNanos());
         }

@@ -1,10 +1,13 @@
 package io.dunlin.testkit;
 
-/** The Internet checksum as RFC 1071 section 4.1 has it: word by word, no tricks. The judge of the product's faster one. */
+/**
+ * A straightforward implementation of the Internet checksum (RFC 1071 section 4.1), used as the reference for the
+ * optimized production code.
+ */
 public final class Checksum {
     private Checksum() {}
 
-    /** The checksum field's value for the concatenation of the parts; each part but the last has an even length. */
+    /** Returns the checksum of the concatenated parts. Every part but the last must have an even length. */
     public static int of(byte[]... parts) {
         long sum = 0;
         for (byte[] part : parts) {
@@ -20,7 +23,7 @@ public final class Checksum {
         return (int) ~sum & 0xffff;
     }
 
-    /** Whether parts that contain their checksum are as they were sent. */
+    /** Returns whether the concatenated parts, which include their checksum field, have a valid checksum. */
     public static boolean isRight(byte[]... parts) {
         return of(parts) == 0;
     }

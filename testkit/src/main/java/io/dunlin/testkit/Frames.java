@@ -3,7 +3,7 @@ package io.dunlin.testkit;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.ByteBuffer;
 
-/** Builds what lies around and beside IP packets on an overlay: VXLAN, Ethernet, ARP, neighbour discovery. */
+/** Builds the non-IP formats used on an overlay network: VXLAN, Ethernet, ARP and neighbor discovery. */
 public final class Frames {
     public static final int IPV4 = 0x0800;
     public static final int IPV6 = 0x86dd;
@@ -12,7 +12,7 @@ public final class Frames {
 
     private Frames() {}
 
-    /** Bytes from the numbers a reader knows them by, 0 to 255. */
+    /** Returns a byte array with the given unsigned values, from 0 to 255. */
     public static byte[] bytes(int... values) {
         var bytes = new byte[values.length];
         for (int i = 0; i < values.length; i++) {
@@ -21,7 +21,7 @@ public final class Frames {
         return bytes;
     }
 
-    /** {@code length} bytes that differ from their neighbours, the same ones each time. */
+    /** Returns {@code length} bytes of a deterministic pattern in which adjacent bytes differ. */
     public static byte[] payload(int length) {
         var bytes = new byte[length];
         for (int i = 0; i < length; i++) {
@@ -42,12 +42,15 @@ public final class Frames {
         return whole.array();
     }
 
-    /** The MAC that Dunlin gives the endpoint with that address: 02:42 and the address's last four bytes. */
+    /**
+     * Returns the MAC address that Dunlin assigns to an endpoint: 02:42 followed by the last four bytes of its IP
+     * address.
+     */
     public static long macOf(String address) {
         return 0x0242_0000_0000L | IpAddress.parse(address).low() & 0xffff_ffffL;
     }
 
-    /** An Ethernet II frame (RFC 894), without padding. */
+    /** Returns an Ethernet II frame (RFC 894) without padding. */
     public static byte[] ethernet(long destination, long source, int type, byte[] payload) {
         var frame = ByteBuffer.allocate(14 + payload.length);
         putMac(frame, destination);
@@ -55,17 +58,17 @@ public final class Frames {
         return frame.putShort((short) type).put(payload).array();
     }
 
-    /** An Ethernet frame around an IP packet, whose version tells the EtherType. */
+    /** Returns an Ethernet frame for an IP packet, with the EtherType of its IP version. */
     public static byte[] ethernet(long destination, long source, byte[] packet) {
         return ethernet(destination, source, packet[0] >>> 4 == 4 ? IPV4 : IPV6, packet);
     }
 
-    /** A VXLAN datagram's payload (RFC 7348 section 5): flags 0x08, reserved bits 0. */
+    /** Returns the UDP payload of a VXLAN datagram (RFC 7348 section 5), with flags 0x08 and zero reserved bits. */
     public static byte[] vxlan(int vni, byte[] frame) {
         return vxlan(0x0800_0000, vni << 8, frame);
     }
 
-    /** A VXLAN header of any two words. */
+    /** Returns a frame with a VXLAN header that consists of two arbitrary words. */
     public static byte[] vxlan(int firstWord, int secondWord, byte[] frame) {
         return ByteBuffer.allocate(8 + frame.length)
                 .putInt(firstWord)
@@ -74,7 +77,7 @@ public final class Frames {
                 .array();
     }
 
-    /** An ARP message (RFC 826) for IPv4 over Ethernet. */
+    /** Returns an ARP message (RFC 826) for IPv4 over Ethernet. */
     public static byte[] arp(int operation, long senderMac, String sender, long targetMac, String target) {
         var message = ByteBuffer.allocate(28);
         message.putShort((short) 1)
@@ -88,17 +91,19 @@ public final class Frames {
         return message.putInt(IpAddress.parse(target).lowInt()).array();
     }
 
-    /** A neighbour solicitation's ICMPv6 message (RFC 4861 section 4.3) with any option bytes. */
+    /** Returns an ICMPv6 neighbor solicitation (RFC 4861 section 4.3) with arbitrary option bytes. */
     public static Transport solicitation(String target, byte[] options) {
         return neighbour(135, 0, target, options);
     }
 
-    /** A neighbour advertisement's ICMPv6 message (RFC 4861 section 4.4) with the target's MAC. */
+    /** Returns an ICMPv6 neighbor advertisement (RFC 4861 section 4.4) with the target's MAC address. */
     public static Transport advertisement(int flags, String target, long mac) {
         return neighbour(136, flags, target, macOption(2, mac));
     }
 
-    /** A link-layer address option (RFC 4861 section 4.6.1): type 1 names the source's, 2 the target's. */
+    /**
+     * Returns a link-layer address option (RFC 4861 section 4.6.1). Type 1 is for the source and type 2 for the target.
+     */
     public static byte[] macOption(int type, long mac) {
         var option = ByteBuffer.allocate(8).put((byte) type).put((byte) 1);
         putMac(option, mac);

@@ -4,15 +4,13 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.ByteBuffer;
 
 /**
- * Builds an IPv4 packet (RFC 791 section 3.1). All fields are right unless a method says otherwise; each method changes this builder and
- * returns it.
- *
+ * A mutable builder of IPv4 packets (RFC 791 section 3.1). All fields are valid unless they are overridden.
  * <pre>{@code byte[] ping = Ipv4Packet.of("10.0.0.2", "10.0.0.3").carrying(Transport.icmp(8, 0, 1, new byte[56])).bytes();}</pre>
  */
 public final class Ipv4Packet {
     private final byte[] source;
     private final byte[] destination;
-    private Transport transport = Transport.raw(253, new byte[0]); // RFC 3692: for experiments
+    private Transport transport = Transport.raw(253, new byte[0]); // Reserved for experiments (RFC 3692).
     private byte[] options = new byte[0];
     private int version = 4;
     private int headerWords = -1;
@@ -39,13 +37,15 @@ public final class Ipv4Packet {
         return this;
     }
 
-    /** Options, padded with zeros to a multiple of four bytes. */
+    /** Sets the options, which are padded with zeros to a multiple of four bytes. */
     public Ipv4Packet options(int... bytes) {
         options = Frames.bytes(bytes);
         return this;
     }
 
-    /** The three flags and the offset in units of eight bytes; "don't fragment" (0x4000) unless set. */
+    /**
+     * Sets the three flags and the fragment offset, in units of eight bytes. The default is "don't fragment" (0x4000).
+     */
     public Ipv4Packet flagsAndOffset(int value) {
         flagsAndOffset = value;
         return this;
@@ -56,25 +56,25 @@ public final class Ipv4Packet {
         return this;
     }
 
-    /** Claims another version. */
+    /** Overrides the version field. */
     public Ipv4Packet version(int value) {
         version = value;
         return this;
     }
 
-    /** Claims another header length, in words of four bytes. */
+    /** Overrides the header length field, in four-byte words. */
     public Ipv4Packet headerWords(int value) {
         headerWords = value;
         return this;
     }
 
-    /** Claims another total length. */
+    /** Overrides the total length field. */
     public Ipv4Packet totalLength(int value) {
         totalLength = value;
         return this;
     }
 
-    /** Claims another header checksum. */
+    /** Overrides the header checksum. */
     public Ipv4Packet checksum(int value) {
         checksum = value;
         return this;

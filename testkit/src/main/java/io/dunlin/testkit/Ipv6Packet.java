@@ -6,11 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds an IPv6 packet (RFC 8200 section 3), with extension headers. All fields are right unless a method says otherwise; each method
- * changes this builder and returns it.
+ * A mutable builder of IPv6 packets with extension headers (RFC 8200 section 3). All fields are valid unless they are
+ * overridden.
  */
 public final class Ipv6Packet {
-    /** Header types (RFC 8200 section 4). */
+    /**
+     * The type of the Hop-by-Hop Options header. The following constants are the other header types (RFC 8200 section
+     * 4).
+     */
     public static final int HOP_BY_HOP = 0;
 
     public static final int ROUTING = 43;
@@ -39,7 +42,7 @@ public final class Ipv6Packet {
         return new Ipv6Packet(IpAddress.parse(source), IpAddress.parse(destination));
     }
 
-    /** Between addresses that have no spelling of their own, such as IPv4-mapped ones. */
+    /** Starts a packet between addresses that have no distinct text form, such as IPv4-mapped addresses. */
     public static Ipv6Packet of(IpAddress source, IpAddress destination) {
         return new Ipv6Packet(source, destination);
     }
@@ -50,16 +53,16 @@ public final class Ipv6Packet {
     }
 
     /**
-     * Adds an extension header behind those there are. Its first byte, the next header's type, is filled in.
+     * Appends an extension header. Its first byte, the next header field, is filled in automatically.
      *
-     * @param bytes all but the first: the length in units of eight less one, and so on
+     * @param bytes the remaining bytes, starting with the length field (in units of eight bytes, minus one)
      */
     public Ipv6Packet extension(int type, int... bytes) {
         extensions.add(new Extension(type, Frames.bytes(bytes)));
         return this;
     }
 
-    /** Adds an extension header of options without content, of {@code 8 * (units + 1)} bytes. */
+    /** Appends an options header of {@code 8 * (units + 1)} bytes that contains only padding. */
     public Ipv6Packet options(int type, int units) {
         var bytes = new int[8 * (units + 1) - 1];
         bytes[0] = units;
@@ -67,9 +70,9 @@ public final class Ipv6Packet {
     }
 
     /**
-     * Adds a fragment header.
+     * Appends a fragment header.
      *
-     * @param offset in bytes, a multiple of eight
+     * @param offset the fragment offset in bytes, a multiple of eight
      */
     public Ipv6Packet fragment(int offset, boolean more) {
         return extension(FRAGMENT, 0, offset >> 8 & 0xff, offset & 0xf8 | (more ? 1 : 0), 0, 0, 0x12, 0x34);
@@ -80,13 +83,13 @@ public final class Ipv6Packet {
         return this;
     }
 
-    /** Claims another version. */
+    /** Overrides the version field. */
     public Ipv6Packet version(int value) {
         version = value;
         return this;
     }
 
-    /** Claims another payload length. */
+    /** Overrides the payload length field. */
     public Ipv6Packet payloadLength(int value) {
         payloadLength = value;
         return this;

@@ -19,34 +19,35 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bad or narrow network between two VTEPs: a relay that drops, duplicates, delays and damages datagrams, on a host with two addresses of its own. A takes
- * the one for B, B the other for A, and each hears from the address it sends to:
- *
+ * A UDP relay that emulates a lossy or slow network between two VTEPs by dropping, duplicating, delaying and corrupting
+ * datagrams. The relay's host has two addresses. A uses one as the address of B, B uses the other as the address of A,
+ * and each receives from the address that it sends to:
  * <pre>
  *   A ── forB   relay   forA ── B
  * </pre>
  *
- * <p>The fate of the n-th datagram of a direction depends on the seed and n alone. One that is delayed waits until one to three others
- * have passed, 20 ms at most.
+ * <p>The faults applied to the n-th datagram in a direction depend only on the seed and n. A delayed datagram is held
+ * until one to three others have passed, but for at most 20 ms.
  */
 public final class LossyRelay implements AutoCloseable {
     /**
-     * Probabilities, 0 to 1.
+     * The probability of each fault, from 0 to 1.
      *
-     * @param damage that one bit is wrong. UDP's own checksum is right nevertheless, as behind a router with bad memory
+     * @param damage the probability that one bit is flipped. The UDP checksum is still valid, as it is behind a router
+     *     with faulty memory
      */
     public record Faults(double drop, double duplicate, double delay, double damage) {
         public static final Faults NONE = new Faults(0, 0, 0, 0);
     }
 
     /**
-     * The narrowest link of the path, the same in both directions.
+     * The bottleneck link of the path, which is the same in both directions.
      *
-     * @param delay there, without the time in the queue. The relay keeps it to a millisecond
-     * @param queueBytes what waits for the link at most: a datagram that finds no room is dropped
+     * @param delay the one-way delay excluding queuing, accurate to one millisecond
+     * @param queueBytes the capacity of the link's queue; datagrams that do not fit are dropped
      */
     public record Link(long bitsPerSecond, Duration delay, int queueBytes) {
-        /** A link whose queue holds what is under way in a round trip. */
+        /** Returns a link whose queue holds one bandwidth-delay product. */
         public static Link of(int megabitsPerSecond, Duration delay) {
             long bits = 1_000_000L * megabitsPerSecond;
             return new Link(bits, delay, (int) (bits / 8 * 2 * delay.toMillis() / 1000));
@@ -61,7 +62,7 @@ public final class LossyRelay implements AutoCloseable {
     private static final int MAX_HELD = 16;
     private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Of Ethernet, IPv4 and UDP. */
+    /** The combined length of the Ethernet, IPv4 and UDP headers. */
     private static final int HEADERS = 42;
 
     private final Selector selector;
@@ -71,13 +72,13 @@ public final class LossyRelay implements AutoCloseable {
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
     /**
-     * Starts it.
+     * Starts a relay in the given namespace.
      *
-     * @param a where A is
-     * @param forB where A takes B to be
-     * @param forA where B takes A to be
-     * @param b where B is
-     * @param link null: as fast as the relay can
+     * @param a the address of A
+     * @param forB the relay's address that A uses for B
+     * @param forA the relay's address that B uses for A
+     * @param b the address of B
+     * @param link the bottleneck link, or null for no rate limit
      */
     public static LossyRelay start(
             NetworkNamespace host,
@@ -138,21 +139,26 @@ public final class LossyRelay implements AutoCloseable {
         }
     }
 
-    /** Datagrams that were dropped, doubled, delayed or damaged so far, without those that found the queue full. */
+    /** Returns the number of datagrams dropped, duplicated, delayed or corrupted so far, excluding queue overflows. */
     public long faults() {
         return directions.stream().mapToLong(direction -> direction.faulty).sum();
     }
 
-    /** Datagrams that found the link's queue full so far. */
+    /** Returns the number of datagrams dropped so far because the link's queue was full. */
     public long overflows() {
         return directions.stream().mapToLong(direction -> direction.overflows).sum();
     }
 
-    /** @throws AssertionError if the relay itself failed */
+    /**
+     * Stops the relay.
+     *
+     * @throws AssertionError if the relay itself failed
+     */
     @Override
     public void close() throws IOException {
         stopped = true;
-        selector.wakeup(); // not closed before the thread has ended: it may be about to select
+        // The selector is closed only after the thread exits, because the thread may be about to select.
+        selector.wakeup();
         boolean interrupted = false;
         while (thread.isAlive()) {
             try {
@@ -174,9 +180,9 @@ public final class LossyRelay implements AutoCloseable {
         }
     }
 
-    /** Relay's thread, but for the counts. */
+    /** One direction of the relay. Confined to the relay's thread, except for the counters. */
     private static final class Direction {
-        @SuppressWarnings("ArrayRecordComponent") // a carrier of bytes, never compared
+        @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
         private record Held(byte[] datagram, int after, long untilNanos) {
             Held passed() {
                 return new Held(datagram, after - 1, untilNanos);
@@ -191,10 +197,10 @@ public final class LossyRelay implements AutoCloseable {
         private final Random random;
         private final List<Held> held = new ArrayList<>();
 
-        /** What is on the link or waits for it, in its order. */
+        /** The datagrams that are queued or in transit on the link, in order. */
         private final Queue<Held> onLink = new ArrayDeque<>();
 
-        /** When the link will have taken all that waits for it. */
+        /** The time at which the link finishes transmitting the queued datagrams. */
         private long freeNanos = System.nanoTime();
 
         private final ByteBuffer datagram = ByteBuffer.allocateDirect(65_535);
@@ -225,16 +231,16 @@ public final class LossyRelay implements AutoCloseable {
             release();
         }
 
-        /** Until something is to be sent that waits here. */
+        /** Returns the time until the next held datagram is due, in nanoseconds. */
         long waitNanos() {
             long wait = held.isEmpty() ? Long.MAX_VALUE : HOLD_NANOS / 4;
             Held next = onLink.peek();
             return next == null ? wait : Math.min(wait, next.untilNanos - System.nanoTime());
         }
 
-        @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes it
+        @SuppressWarnings("NonAtomicVolatileUpdate") // There is only one writer.
         private void relay(ByteBuffer bytes) throws IOException {
-            // the same draws for each datagram, whatever becomes of it
+            // Draw the same random numbers for every datagram, whichever faults apply.
             boolean dropped = random.nextDouble() < faults.drop;
             boolean doubled = random.nextDouble() < faults.duplicate;
             boolean late = random.nextDouble() < faults.delay;
@@ -255,7 +261,8 @@ public final class LossyRelay implements AutoCloseable {
                 send(bytes.duplicate());
             }
             if (late && held.size() < MAX_HELD) {
-                held.add(new Held(copy(bytes), others + 1, System.nanoTime() + HOLD_NANOS)); // + 1: itself
+                // The + 1 accounts for this datagram itself.
+                held.add(new Held(copy(bytes), others + 1, System.nanoTime() + HOLD_NANOS));
             } else {
                 send(bytes);
             }
@@ -267,7 +274,7 @@ public final class LossyRelay implements AutoCloseable {
             return copy;
         }
 
-        @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes it
+        @SuppressWarnings("NonAtomicVolatileUpdate") // There is only one writer.
         private void send(ByteBuffer bytes) throws IOException {
             if (link == null) {
                 out.send(bytes, to);

@@ -3,7 +3,7 @@ package io.dunlin.testkit;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Writes the command line of a dnsmasq that knows what it is told there, and nothing of the machine it runs on. */
+/** Builds the command line of a dnsmasq that ignores the host's configuration and uses only the given settings. */
 public final class NameServer {
     private static final List<String> ALONE = List.of(
             "dnsmasq",
@@ -17,9 +17,10 @@ public final class NameServer {
     private NameServer() {}
 
     /**
-     * Adds settings to it.
+     * Returns the command line with the given settings.
      *
-     * @param settings such as {@code --listen-address=192.0.2.1} and {@code --host-record=a.test,192.0.2.7}
+     * @param settings dnsmasq options, such as {@code --listen-address=192.0.2.1} and
+     *     {@code --host-record=a.test,192.0.2.7}
      */
     public static String[] command(String... settings) {
         return Stream.concat(ALONE.stream(), Stream.of(settings)).toArray(String[]::new);

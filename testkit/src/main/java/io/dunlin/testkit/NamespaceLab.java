@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Hosts and workloads of a test as Linux network namespaces, which {@link #close} removes with everything in them, also when the test
- * failed. Their names hold the process id and a number, so that labs side by side do not clash.
+ * Creates the hosts and workloads of a test as Linux network namespaces. {@link #close} removes them and everything in
+ * them, even if the test failed. Namespace names include the process ID and a counter, so that concurrent labs do not
+ * collide.
  *
- * <p>Hosts are joined by a bridge in a namespace of its own: nothing touches the machine's own network.
- *
+ * <p>Hosts are connected by a bridge in its own namespace, so the machine's network is never touched.
  * <pre>
  *   host "a" --veth u0--+
  *   host "b" --veth u0--+-- bridge (namespace "switch")
@@ -25,13 +25,13 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class NamespaceLab implements AutoCloseable {
-    /** Limit for everything that should be done at once. */
+    /** The timeout for operations that should complete immediately. */
     public static final Duration SHORT = Duration.ofSeconds(20);
 
-    /** The device of every host on the common underlay. */
+    /** The name of each host's underlay device. */
     public static final String UNDERLAY = "u0";
 
-    /** The namespace of the bridge. */
+    /** The name of the namespace that contains the bridge. */
     public static final String SWITCH = "switch";
 
     private static final AtomicInteger LABS = new AtomicInteger();
@@ -42,7 +42,11 @@ public final class NamespaceLab implements AutoCloseable {
     private final int underlayMtu;
     private int ports;
 
-    /** @param underlayMtu of all hosts' underlay devices, in bytes */
+    /**
+     * Creates a lab that contains only the bridge.
+     *
+     * @param underlayMtu the MTU of all underlay devices, in bytes
+     */
     public NamespaceLab(int underlayMtu) {
         this.underlayMtu = underlayMtu;
         namespace(SWITCH);
@@ -50,10 +54,13 @@ public final class NamespaceLab implements AutoCloseable {
         ip(SWITCH, "link", "set", "br0", "mtu", String.valueOf(underlayMtu), "up");
     }
 
-    /** Why namespaces cannot be had here; for a test's assumption. */
+    /**
+     * Returns the reason why namespaces or the given programs are unavailable, if there is one, for use in a test
+     * assumption.
+     */
     public static Optional<String> obstacle(String... programs) {
         if (!System.getProperty("os.name").equals("Linux")) {
-            return Optional.of("namespaces are Linux's");
+            return Optional.of("network namespaces require Linux");
         }
         for (String program :
                 Stream.concat(Stream.of("ip"), Arrays.stream(programs)).toList()) {
@@ -67,13 +74,13 @@ public final class NamespaceLab implements AutoCloseable {
         try {
             return Files.getOwner(Path.of("/proc/self")).getName().equals("root")
                     ? Optional.empty()
-                    : Optional.of("not root, so no namespaces");
+                    : Optional.of("network namespaces require root");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** A new namespace with its loopback up and nothing else; its name here is {@code name}. */
+    /** Creates a namespace that has only a loopback device. Other methods of the lab refer to it by {@code name}. */
     public NamespaceLab namespace(String name) {
         Program.run(SHORT, List.of("ip", "netns", "add", prefix + name)).orFail();
         namespaces.add(name);
@@ -81,13 +88,13 @@ public final class NamespaceLab implements AutoCloseable {
         return this;
     }
 
-    /** Removes a namespace, as when a workload ends. {@link #namespace} makes another one of that name. */
+    /** Deletes a namespace, as happens when a workload exits. {@link #namespace} can then reuse the name. */
     public void remove(String name) {
         Program.run(SHORT, List.of("ip", "netns", "del", prefix + name)).orFail();
         namespaces.remove(name);
     }
 
-    /** A new namespace on the common underlay, with addresses such as {@code 192.168.39.1/24}. */
+    /** Creates a namespace that is attached to the underlay, with addresses such as {@code 192.168.39.1/24}. */
     public NamespaceLab host(String name, String... addresses) {
         namespace(name);
         String port = "p" + ++ports;
@@ -122,14 +129,14 @@ public final class NamespaceLab implements AutoCloseable {
         return this;
     }
 
-    /** A TAP device on the common underlay, for a virtual machine that runs in the namespace {@link #SWITCH}. */
+    /** Creates a TAP device on the underlay, for a virtual machine that runs in the namespace {@link #SWITCH}. */
     public NamespaceLab tap(String device) {
         ip(SWITCH, "tuntap", "add", "dev", device, "mode", "tap");
         ip(SWITCH, "link", "set", device, "mtu", String.valueOf(underlayMtu), "master", "br0", "up");
         return this;
     }
 
-    /** Where the namespace is found in the file system. */
+    /** Returns the path of a namespace in the file system. */
     public Path path(String name) {
         return Path.of("/run/netns", prefix + name);
     }
@@ -141,17 +148,17 @@ public final class NamespaceLab implements AutoCloseable {
                 .output();
     }
 
-    /** Runs a program in a namespace. */
+    /** Runs a program in a namespace, with the timeout {@link #SHORT}. */
     public Program.Result run(String name, String... command) {
         return run(name, SHORT, command);
     }
 
-    /** Runs a program in a namespace. */
+    /** Runs a program in a namespace, with the given timeout. */
     public Program.Result run(String name, Duration limit, String... command) {
         return Program.run(limit, inside(name, command));
     }
 
-    /** Starts a program in a namespace; it is ended by {@link #close} at the latest. */
+    /** Starts a program in a namespace. {@link #close} kills it if it is still running. */
     public Process start(String name, String... command) {
         try {
             Process process = new ProcessBuilder(inside(name, command))
@@ -164,14 +171,14 @@ public final class NamespaceLab implements AutoCloseable {
         }
     }
 
-    /** Removes one namespace now. */
+    /** Deletes a namespace and its files in {@code /etc/netns}. */
     public void delete(String name) {
         Program.run(SHORT, List.of("ip", "netns", "del", prefix + name)).orFail();
         namespaces.remove(name);
         deleteResolver(name);
     }
 
-    /** What a node that was killed has left of the namespace's names. */
+    /** Deletes the resolver files that a killed node may have left for the namespace. */
     private void deleteResolver(String name) {
         Path directory = Path.of("/etc/netns", prefix + name);
         try {
@@ -191,7 +198,7 @@ public final class NamespaceLab implements AutoCloseable {
         return Stream.concat(Arrays.stream(first), Arrays.stream(rest)).toArray(String[]::new);
     }
 
-    /** Ends what was started here, and removes the namespaces. */
+    /** Kills the processes that the lab started, and deletes its namespaces. */
     @Override
     public void close() {
         for (Process process : started.reversed()) {

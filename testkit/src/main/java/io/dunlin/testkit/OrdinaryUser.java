@@ -8,22 +8,26 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The user "nobody", for what has to work without any right. Root alone can run programs as somebody else. */
+/**
+ * Runs programs as the user "nobody", to test features that must work without privileges. Switching the user requires
+ * root.
+ */
 public final class OrdinaryUser {
     private static final String NOBODY = "65534";
 
     private OrdinaryUser() {}
 
-    /** What goes before a command, so that this user runs it: setpriv, of util-linux. */
+    /** Returns the command prefix that runs a program as this user, through setpriv from util-linux. */
     public static List<String> prefix() {
         return List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups", "--no-new-privs");
     }
 
     /**
-     * Copies this JVM's class path to where the user can read it, as the build's own place may be closed to others.
+     * Copies this JVM's class path to a location that the user can read, because the build directory may not be
+     * accessible.
      *
-     * @param directory is opened to everybody
-     * @return the class path there
+     * @param directory the target directory, which is made world-readable
+     * @return the class path of the copy
      */
     public static String copyClassPath(Path directory) throws IOException {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));

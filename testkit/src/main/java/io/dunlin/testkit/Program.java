@@ -9,14 +9,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A program of the operating system that a test runs: its command, time limit and output. Nobody waits for one without end. */
+/** Runs an external program for a test, always with a timeout, and captures its output. */
 public final class Program {
-    /** What is left of a program that ended: its exit status and what it printed, both streams together. */
+    /** The result of a finished program: its exit status and its combined standard output and standard error. */
     public record Result(List<String> command, int status, String output) {
         /**
-         * This result, if it is one of success.
+         * Returns this result if the program succeeded.
          *
-         * @throws AssertionError with command and output if the program failed
+         * @throws AssertionError if the program failed; the message includes the command and its output
          */
         public Result orFail() {
             if (status != 0) {
@@ -28,13 +28,13 @@ public final class Program {
 
     private Program() {}
 
-    /** Whether the program is in one of the directories where Debian puts them. */
+    /** Returns whether the program is in one of Debian's standard binary directories. */
     public static boolean isInstalled(String name) {
         return List.of("/usr/bin", "/usr/sbin", "/bin", "/sbin").stream()
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
     }
 
-    /** Runs a program to its end; beyond the time limit it is ended and the test fails. */
+    /** Runs a program until it exits. If it exceeds the timeout, it is killed and the test fails. */
     public static Result run(Duration limit, List<String> command) {
         try {
             Path output = Files.createTempFile("dunlin-program", ".out");
@@ -49,7 +49,7 @@ public final class Program {
                     process.descendants().forEach(ProcessHandle::destroyForcibly);
                     process.destroyForcibly();
                     throw new AssertionError(
-                            String.join(" ", command) + ": not done after " + limit + "\n" + Files.readString(output));
+                            String.join(" ", command) + ": timed out after " + limit + "\n" + Files.readString(output));
                 }
                 return new Result(command, process.exitValue(), Files.readString(output, StandardCharsets.ISO_8859_1));
             } finally {

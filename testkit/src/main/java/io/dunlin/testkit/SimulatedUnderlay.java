@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * An IP network between hosts that exist only in memory, for tests that run whole nodes in one thread: no threads, no time, no sockets.
- * What a host sends lies in the destination's queue at once, unless a fault of {@link Faults} befalls it. The same seed gives the same
+ * An in-memory IP network, for tests that run whole nodes on one thread without clocks or sockets. A datagram is added
+ * to the destination's queue immediately, subject to the configured {@link Faults}. The same seed produces the same
  * faults.
  *
  * <p>Not thread-safe.
@@ -24,18 +24,19 @@ public final class SimulatedUnderlay {
     private static final int VXLAN_PORT = 4789;
 
     /**
-     * How often a datagram meets which fault, each from 0 (never) to 1 (always); they are drawn independently, in this order.
+     * The probability of each fault per datagram, from 0 (never) to 1 (always). The faults are drawn independently, in
+     * this order.
      *
-     * @param loss it vanishes
-     * @param corruption one of its bits is flipped
-     * @param duplication it arrives twice
-     * @param reordering it arrives before something that was sent before it
+     * @param loss the probability that the datagram is dropped
+     * @param corruption the probability that one of its bits is flipped
+     * @param duplication the probability that it arrives twice
+     * @param reordering the probability that it may overtake earlier datagrams
      */
     public record Faults(double loss, double corruption, double duplication, double reordering) {
         public static final Faults NONE = new Faults(0, 0, 0, 0);
     }
 
-    /** A datagram as it lies in a queue. */
+    /** A queued datagram. */
     private record Datagram(
             IpAddress from,
             @SuppressWarnings("ArrayRecordComponent") byte[] bytes) {}
@@ -44,25 +45,29 @@ public final class SimulatedUnderlay {
     private final Map<IpAddress, Host> hosts = new HashMap<>();
     private Faults faults = Faults.NONE;
 
-    /** @param seed of the faults; a test that fails is to print it */
+    /**
+     * Creates a network without hosts or faults.
+     *
+     * @param seed the random seed for faults, which a failing test should print
+     */
     public SimulatedUnderlay(long seed) {
         random = new Random(seed);
     }
 
-    /** From now on. */
+    /** Sets the faults for subsequent datagrams. */
     public void setFaults(Faults faults) {
         this.faults = faults;
     }
 
     /**
-     * A host with that address: a node's socket, and the hand of the test.
+     * Adds a host with the given address. It serves both as a node's socket and as the test's access to its queue.
      *
-     * @throws IllegalArgumentException if there is one already
+     * @throws IllegalArgumentException if the address is in use
      */
     public Host host(String address) {
         var host = new Host(IpAddress.parse(address));
         if (hosts.putIfAbsent(host.address, host) != null) {
-            throw new IllegalArgumentException("the underlay has a host " + address + " already");
+            throw new IllegalArgumentException("the underlay already has a host " + address);
         }
         return host;
     }
@@ -97,17 +102,17 @@ public final class SimulatedUnderlay {
             return address;
         }
 
-        /** Datagrams that wait here. */
+        /** Returns the number of datagrams in this host's queue. */
         public int waiting() {
             return queue.size();
         }
 
-        /** Takes the next datagram that waits here, as a program beside the node would; it is null if none does. */
+        /** Removes and returns the next queued datagram, bypassing the node. Returns null if the queue is empty. */
         public byte @org.jspecify.annotations.Nullable [] take() {
             return queue.isEmpty() ? null : queue.removeFirst().bytes;
         }
 
-        /** Lays a datagram into this host's queue as if {@code from} had sent it; no fault befalls it. */
+        /** Adds a datagram to this host's queue as if {@code from} had sent it. No faults are applied. */
         public void deliver(IpAddress from, byte[] datagram) {
             queue.add(new Datagram(from, datagram.clone()));
         }
@@ -132,7 +137,7 @@ public final class SimulatedUnderlay {
             return !queue.isEmpty();
         }
 
-        /** Not used: nothing sleeps here. */
+        /** Does nothing, because no thread blocks in the simulation. */
         @Override
         public void signalTo(Signal signal) {}
 
@@ -188,7 +193,7 @@ public final class SimulatedUnderlay {
             return gathered;
         }
 
-        /** Takes the host off the network: what is sent to it is unreachable. */
+        /** Removes the host from the network, so that it becomes unreachable. */
         @Override
         public void close() {
             closed = true;

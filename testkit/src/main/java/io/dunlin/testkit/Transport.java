@@ -3,22 +3,22 @@ package io.dunlin.testkit;
 import java.nio.ByteBuffer;
 
 /**
- * What an IP packet carries: a transport header with its payload. {@link Ipv4Packet} and {@link Ipv6Packet} complete its checksum, which
- * for most protocols covers addresses too.
+ * The payload of an IP packet: a transport header and its data. {@link Ipv4Packet} and {@link Ipv6Packet} fill in the
+ * checksum, which for most protocols also covers the IP addresses.
  *
- * @param protocol its number (IANA)
- * @param bytes header and payload, the checksum field 0
- * @param checksumAt offset of the checksum field; negative if it has none
- * @param pseudoHeader whether the checksum covers the addresses
+ * @param protocol the IANA protocol number
+ * @param bytes the header and data, with a zero checksum field
+ * @param checksumAt the offset of the checksum field, or a negative value if there is none
+ * @param pseudoHeader whether the checksum covers the pseudo-header
  */
-@SuppressWarnings("ArrayRecordComponent") // a carrier of bytes inside tests; never compared
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 public record Transport(int protocol, byte[] bytes, int checksumAt, boolean pseudoHeader) {
     public static final int FIN = 0x01;
     public static final int SYN = 0x02;
     public static final int RST = 0x04;
     public static final int ACK = 0x10;
 
-    /** UDP (RFC 768). */
+    /** Returns a UDP datagram (RFC 768). */
     public static Transport udp(int source, int destination, byte[] payload) {
         var buffer = ByteBuffer.allocate(8 + payload.length);
         buffer.putShort((short) source).putShort((short) destination);
@@ -27,10 +27,10 @@ public record Transport(int protocol, byte[] bytes, int checksumAt, boolean pseu
     }
 
     /**
-     * TCP (RFC 9293 section 3.1).
+     * Returns a TCP segment (RFC 9293 section 3.1).
      *
-     * @param flags such as {@link #SYN}
-     * @param options option bytes; padded with zeros to a multiple of four
+     * @param flags the control flags, such as {@link #SYN}
+     * @param options the option bytes, which are padded with zeros to a multiple of four
      */
     public static Transport tcp(int source, int destination, int flags, byte[] options, byte[] payload) {
         int header = 20 + (options.length + 3) / 4 * 4;
@@ -43,17 +43,17 @@ public record Transport(int protocol, byte[] bytes, int checksumAt, boolean pseu
         return new Transport(6, buffer.array(), 16, true);
     }
 
-    /** ICMP (RFC 792). */
+    /** Returns an ICMP message (RFC 792). */
     public static Transport icmp(int type, int code, int rest, byte[] payload) {
         return new Transport(1, icmpBytes(type, code, rest, payload), 2, false);
     }
 
-    /** ICMPv6 (RFC 4443). */
+    /** Returns an ICMPv6 message (RFC 4443). */
     public static Transport icmpv6(int type, int code, int rest, byte[] payload) {
         return new Transport(58, icmpBytes(type, code, rest, payload), 2, true);
     }
 
-    /** Any protocol, any bytes, no checksum. */
+    /** Returns arbitrary bytes of any protocol, without a checksum. */
     public static Transport raw(int protocol, byte[] bytes) {
         return new Transport(protocol, bytes, -1, false);
     }
@@ -68,30 +68,30 @@ public record Transport(int protocol, byte[] bytes, int checksumAt, boolean pseu
         return buffer.array();
     }
 
-    /** The same without a checksum of its own: for headers that are cut, or are to be wrong. */
+    /** Returns a copy whose checksum is not filled in, for truncated or deliberately invalid headers. */
     public Transport unchecked() {
         return new Transport(protocol, bytes, -1, false);
     }
 
-    /** The same with one byte changed, before the checksum is taken. */
+    /** Returns a copy with one byte changed. The checksum is computed afterwards. */
     public Transport with(int offset, int value) {
         byte[] changed = bytes.clone();
         changed[offset] = (byte) value;
         return new Transport(protocol, changed, checksumAt, pseudoHeader);
     }
 
-    /** Only the first {@code length} bytes, as they are. */
+    /** Returns a copy truncated to {@code length} bytes, whose checksum is not filled in. */
     public Transport cutTo(int length) {
         return new Transport(protocol, java.util.Arrays.copyOf(bytes, length), -1, false);
     }
 
-    /** Header and payload with the right checksum under this pseudo-header. */
+    /** Returns the header and data with a valid checksum for the given pseudo-header. */
     byte[] complete(byte[] pseudo) {
         byte[] complete = bytes.clone();
         if (checksumAt >= 0) {
             int checksum = pseudoHeader ? Checksum.of(pseudo, complete) : Checksum.of(complete);
             if (checksum == 0 && protocol == 17) {
-                checksum = 0xffff; // RFC 768: a zero says that there is none
+                checksum = 0xffff; // Zero means "no checksum" (RFC 768).
             }
             ByteBuffer.wrap(complete).putShort(checksumAt, (short) checksum);
         }

@@ -4,10 +4,11 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * The clock of a simulation. It stands still while a task runs and then jumps to the next task, so hours pass in seconds. Tasks run in the
- * order in which they are due, and those due at the same moment in the order in which they were given: the same seed gives the same history.
+ * The clock and scheduler of a simulation. Time is frozen while a task runs and then jumps to the next task, so hours
+ * pass in seconds. Tasks run in order of their due time, and ties run in submission order, so the same seed produces
+ * the same history.
  *
- * <p>All times are in nanoseconds. One thread uses it, and tasks run in that thread.
+ * <p>All times are in nanoseconds. Not thread-safe; tasks run on the calling thread.
  */
 public final class VirtualTime {
     private final PriorityQueue<Event> events = new PriorityQueue<>();
@@ -24,25 +25,25 @@ public final class VirtualTime {
         }
     }
 
-    /** Returns the present moment; time begins at 0. */
+    /** Returns the current time, which starts at 0. */
     public long now() {
         return now;
     }
 
-    /** Runs {@code task} at the moment {@code due}, or at the present one if that is past. */
+    /** Schedules {@code task} for the time {@code due}, or for the current time if that has passed. */
     public void at(long due, Runnable task) {
         events.add(new Event(Math.max(due, now), number++, task));
     }
 
-    /** Runs {@code task} when {@code delay} nanoseconds have passed. */
+    /** Schedules {@code task} to run after {@code delay} nanoseconds. */
     public void after(long delay, Runnable task) {
         at(now + delay, task);
     }
 
     /**
-     * Jumps to the next task and runs it.
+     * Advances the time to the next task and runs it.
      *
-     * @throws java.util.NoSuchElementException if there is none
+     * @throws java.util.NoSuchElementException if no task is scheduled
      */
     public void step() {
         Event event = events.remove();
@@ -50,7 +51,7 @@ public final class VirtualTime {
         event.task().run();
     }
 
-    /** Lets {@code nanos} pass, and runs all that is due until then. */
+    /** Advances the time by {@code nanos}, and runs all tasks that become due. */
     public void pass(long nanos) {
         long end = now + nanos;
         while (!events.isEmpty() && events.element().due() <= end) {

@@ -1,4 +1,7 @@
-/** What tests of overlay networks need: a simulated underlay, packets built by other code than the product's, namespaces. */
+/**
+ * Test support for overlay networks: a simulated underlay, packet builders that are independent of the production code,
+ * and network namespaces.
+ */
 @NullMarked
 package io.dunlin.testkit;
 
