@@ -1,8 +1,8 @@
 /**
- * Membership and eventually consistent tables for thousands of nodes, on the wire of hashicorp/memberlist. Stands alone: it needs none of
- * the other modules.
+ * Cluster membership and eventually consistent tables for thousands of nodes, wire-compatible with
+ * hashicorp/memberlist. This module depends on no other Dunlin module.
  */
-@SuppressWarnings("module") // io.dunlin.node, which is built later
+@SuppressWarnings("module") // the qualified export names io.dunlin.node, which is compiled later
 module io.dunlin.gossip {
     requires static transitive org.jspecify;
     requires io.netty.buffer;

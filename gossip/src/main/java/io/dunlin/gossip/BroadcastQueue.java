@@ -9,22 +9,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * News that waits to be sent on: each piece a limited number of times, those that were sent least go first, and of those the newest. Newer
- * news about a member replaces what there was about it, so there is never more than one piece for each.
+ * The queue of membership updates that are waiting to be gossiped. Each update is transmitted a limited number of
+ * times. Updates with the fewest transmissions go first, and among those the newest. A newer update about a member
+ * replaces the queued one, so the queue holds at most one per member.
  *
- * <p>What this member says of itself goes into each packet before all else, until it was sent often enough: a flood of what others say,
- * which is always newer, cannot hold it back.
+ * <p>The local member's own update goes into every packet first until it reaches the retransmit limit, so a flood of
+ * newer updates from other members cannot starve it.
  */
 final class BroadcastQueue {
-    /** When more is waiting, what was sent most often is dropped: it has the least left to do. */
+    /**
+     * The maximum queue size. On overflow the update with the most transmissions is dropped, because it has already
+     * spread the furthest.
+     */
     static final int MAX_QUEUED = 1 << 14;
-    /** How many pieces that do not fit are passed over for smaller ones before a packet counts as full. */
+    /** The number of oversized updates that are skipped in favor of smaller ones before a packet is considered full. */
     private static final int MISFITS = 8;
 
     private static final int SWEEP_AT = 64;
 
     private final Map<String, Broadcast> byMember = new HashMap<>();
-    /** By the number of times that it was sent. Replaced pieces stay in their tier until they are met. */
+    /**
+     * The queued updates, indexed by transmission count. Replaced updates are removed lazily, when they are next
+     * encountered.
+     */
     private final List<ArrayDeque<Broadcast>> tiers = new ArrayList<>();
 
     private int replaced;
@@ -54,7 +61,7 @@ final class BroadcastQueue {
         return byMember.size() + (own == null ? 0 : 1);
     }
 
-    /** Queues news about another member; false if something else had to be dropped for it. */
+    /** Queues an update about another member. Returns false if the queue was full and another update was dropped. */
     boolean add(String member, byte[] message) {
         var news = new Broadcast(member, message, null);
         Broadcast before = byMember.put(member, news);
@@ -71,7 +78,10 @@ final class BroadcastQueue {
         return false;
     }
 
-    /** Queues what this member says of itself; {@code finished} runs once it was sent often enough, or replaced. */
+    /**
+     * Queues the local member's update about itself. {@code finished} runs when the update reaches the retransmit limit
+     * or is replaced.
+     */
     void addOwn(String member, byte[] message, @Nullable Runnable finished) {
         Broadcast before = own;
         own = new Broadcast(member, message, finished);
@@ -81,14 +91,14 @@ final class BroadcastQueue {
     }
 
     /**
-     * Fills a packet.
+     * Fills a packet with queued updates.
      *
-     * @param overhead bytes that each message takes beyond its own
-     * @param space bytes that are left
-     * @param pieces how many messages may be taken
-     * @param limit how many times each piece is to be sent
-     * @param out takes each message
-     * @return bytes that are still left
+     * @param overhead the framing bytes added to each message
+     * @param space the free space in the packet, in bytes
+     * @param pieces the maximum number of messages to take
+     * @param limit the number of times each update is transmitted
+     * @param out receives each message
+     * @return the remaining free space, in bytes
      */
     int take(int overhead, int space, int pieces, int limit, Consumer<byte[]> out) {
         int left = space;
@@ -140,7 +150,10 @@ final class BroadcastQueue {
         return left;
     }
 
-    /** Replaced pieces at the old end of a tier may not be met for long: they never outnumber the others by much. */
+    /**
+     * Purges replaced updates once they outnumber the valid ones. Lazy removal alone could leave them at the old end of
+     * a tier for a long time.
+     */
     private void sweep() {
         if (replaced > byMember.size() + SWEEP_AT) {
             tiers.forEach(tier -> tier.removeIf(news -> news.replaced));

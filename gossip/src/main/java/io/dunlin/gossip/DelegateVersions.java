@@ -6,15 +6,19 @@ import io.dunlin.gossip.wire.Message.Versions;
 import java.util.List;
 
 /**
- * The version of what rides on membership, which memberlist calls the delegate's. Its {@code verifyProtocol} (state.go) lets members exchange state
- * only if all speak a version that all understand. Programs without a delegate of their own speak 0 and nothing else, serf 2 to 5. Members of this library
- * leave foreign messages alone, so any version will do: they speak the one that the others need.
+ * Negotiates the version of the application layer on top of membership, which memberlist calls the delegate version.
+ * memberlist's {@code verifyProtocol} (state.go) allows a state exchange only if every member uses a version that all
+ * members support. Programs without a delegate support only version 0, and Serf supports 2 to 5. This library does not
+ * interpret foreign messages, so it accepts any version and uses the one that the other members require.
  */
 final class DelegateVersions {
-    /** The greatest version of who takes any. */
+    /** The maximum version advertised by a member that accepts any version. */
     static final int ANY = 255;
 
-    /** The same of who reads tables besides: a sign for others, not a version that anybody speaks. */
+    /**
+     * The maximum version advertised by a member that accepts any version and also supports tables. This is a
+     * capability flag, not a real version.
+     */
     static final int ANY_AND_TABLES = 254;
 
     private DelegateVersions() {}
@@ -27,7 +31,9 @@ final class DelegateVersions {
         return versions.delegateMin() == 0 && versions.delegateMax() == ANY_AND_TABLES;
     }
 
-    /** The version nearest to {@code spoken} that all who are alive understand; {@code spoken} if there is none. */
+    /**
+     * Returns the version closest to {@code spoken} that all alive members support, or {@code spoken} if there is none.
+     */
     static int common(int spoken, List<NodeState> ours, List<NodeState> theirs) {
         int min = 0;
         int max = ANY;
@@ -42,7 +48,7 @@ final class DelegateVersions {
         return min > max ? spoken : Math.clamp(spoken, min, max);
     }
 
-    /** The same versions, with another one spoken. */
+    /** Returns a copy of {@code versions} with the given current delegate version. */
     static Versions speaking(int delegate, Versions versions) {
         return new Versions(
                 versions.protocolMin(),
@@ -53,7 +59,10 @@ final class DelegateVersions {
                 delegate);
     }
 
-    /** Members as a peer is told of them: who takes any version speaks ours, or will as soon as it hears why. */
+    /**
+     * Returns the member list to send to a peer. Members that accept any version are listed with the local version,
+     * which they will adopt as soon as they learn of the constraint.
+     */
     static List<NodeState> alike(int spoken, List<NodeState> members) {
         boolean isAlike = members.stream().noneMatch(member -> differs(spoken, member.versions()));
         return isAlike

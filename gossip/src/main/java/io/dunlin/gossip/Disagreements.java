@@ -10,16 +10,18 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Where others hold something else of a member than this one does, and memberlist leaves it at that until somebody has been dead for long enough: a host
- * gets another address while a second one is cut off, and neither believes the other afterwards.
- *
+ * Resolves conflicting views of a member, which memberlist leaves unresolved until the member has been dead for long
+ * enough. For example, if one host changes its address while another is partitioned, each rejects the other's messages
+ * afterwards. Two cases are handled:
  * <ul>
- *   <li>A member is said to be elsewhere. It is asked at its old address: who answers there keeps its name, else the news is believed.
- *   <li>A member is accused by somebody who knows an older life of it, and so does not know the address of the new one: the accuser is told.
+ *   <li>A member is announced at a new address. Its old address is pinged. If the member responds there, it keeps its
+ *       name; otherwise the announcement is accepted.
+ *   <li>A member is suspected or declared dead by a peer that knows only an older incarnation, and hence not the new
+ *       address. That peer is sent the current state.
  * </ul>
  */
 final class Disagreements {
-    /** Members that are asked at one time; of the others it will be said again. */
+    /** The maximum number of concurrent address checks. Further conflicts are handled when they are announced again. */
     private static final int MOST_ASKED = 256;
 
     private final Profile profile;
@@ -58,9 +60,9 @@ final class Disagreements {
     }
 
     /**
-     * Finds out whether a member has left the address at which it is known.
+     * Checks whether a member has left its known address.
      *
-     * @param believe what to do with the news if nobody answers there
+     * @param believe applies the announcement; called if the old address does not respond
      */
     void elsewhere(NodeState known, Alive news, Consumer<Alive> believe) {
         if (asked.size() < MOST_ASKED && !acks.isFull() && !asked.containsKey(known.name())) {
@@ -70,7 +72,7 @@ final class Disagreements {
         }
     }
 
-    /** Tells the accuser what there is to know of a member that it accuses in an older life. */
+    /** Sends a member's current state to a peer that accused an older incarnation of that member. */
     void outdated(String accuser, NodeState known) {
         NodeState to = table.get(accuser);
         if (to != null && MemberTable.isLive(to) && !roster.isSelf(accuser)) {

@@ -10,13 +10,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what is refused and dropped, and tells the observer at most once a minute of each kind. Counted on one thread, read from any. */
+/**
+ * Counts rejected and dropped messages, and notifies the observer at most once a minute per reason. Written by one
+ * thread; readable from any thread.
+ */
 final class DropCounters {
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Clock clock;
     private final Observer observer;
-    /** All kinds from the beginning: it does not change, so anybody may read it. */
+    /**
+     * The counter for each reason. The map is filled in the constructor and never modified, so any thread may read it.
+     */
     private final Map<Enum<?>, Counter> counters = new HashMap<>();
 
     DropCounters(Clock clock, Observer observer) {
@@ -32,7 +37,7 @@ final class DropCounters {
 
     private static final class Counter {
         final AtomicLong count = new AtomicLong();
-        /** When the observer may be told again. */
+        /** The earliest time at which the observer may be notified again, in nanoseconds. */
         long quietUntil;
 
         Counter(long quietUntil) {
@@ -61,7 +66,7 @@ final class DropCounters {
         }
     }
 
-    /** By the reason's name, without zeros. */
+    /** Returns the nonzero counters, keyed by the name of the reason. */
     Map<String, Long> snapshot() {
         var snapshot = new TreeMap<String, Long>();
         counters.forEach((kind, counter) -> {

@@ -1,31 +1,31 @@
 package io.dunlin.gossip;
 
 /**
- * Why something that arrived, or was about to be done, was refused. Each has a counter, as each {@link io.dunlin.gossip.wire.Refused} has,
- * which says what was wrong with the bytes.
+ * The reason why a received message or a pending operation was dropped. Each reason has a counter. Decoding failures
+ * are counted separately, by {@link io.dunlin.gossip.wire.Refused}.
  */
 public enum DropReason {
     // ---- messages
-    UNEXPECTED_MESSAGE("message that has no place in a packet, or on a stream"),
-    PEER_REFUSED("peer answered on a stream with an error"),
+    UNEXPECTED_MESSAGE("message type that is not valid on this transport (packet or stream)"),
+    PEER_REFUSED("peer responded to a stream request with an error"),
 
-    // ---- what is said of members
+    // ---- membership updates
     NAME("member without a name"),
-    ADDRESS("member with an address that nobody can be reached at"),
-    VERSIONS("member that speaks no version at all, or a cluster with versions that do not fit ours"),
+    ADDRESS("member with an unreachable address"),
+    VERSIONS("member with an invalid version range, or cluster with incompatible versions"),
     INCARNATION("incarnation far ahead of the clock"),
-    NAME_CONFLICT("live member's name at another address"),
-    TABLE_FULL("member beyond the most that are kept"),
+    NAME_CONFLICT("name of a live member announced at a different address"),
+    TABLE_FULL("member table is full"),
 
     // ---- probes
-    PING_FOR_ANOTHER("ping for a member of another name"),
-    UNASKED_ACK("ack or nack that answers nothing, or too late"),
-    TOO_MANY_RELAYS("indirect ping beyond the most that are served at a time"),
+    PING_FOR_ANOTHER("ping addressed to a different member"),
+    UNASKED_ACK("unsolicited or late ack or nack"),
+    TOO_MANY_RELAYS("too many concurrent indirect pings"),
 
-    // ---- ourselves
-    BROADCASTS_FULL("news that was told least urgently of too much"),
-    TOO_LONG("message that does not fit a packet"),
-    FAILED("task that ended with an exception, which is a bug");
+    // ---- local conditions
+    BROADCASTS_FULL("broadcast queue is full; the lowest-priority update was dropped"),
+    TOO_LONG("message too large for a packet"),
+    FAILED("task threw an exception, which indicates a bug");
 
     private final String meaning;
 
@@ -33,7 +33,7 @@ public enum DropReason {
         this.meaning = meaning;
     }
 
-    /** In words, for people. */
+    /** Returns a human-readable description of this reason. */
     public String meaning() {
         return meaning;
     }

@@ -33,8 +33,7 @@ import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a cluster, to embed:
- *
+ * An embeddable member of a gossip cluster:
  * <pre>{@code
  * try (var gossip = Gossip.start(GossipConfig.named("node-01").listen("192.168.39.1").join("192.168.39.2"))) {
  *     gossip.members().forEach(member -> System.out.println(member.name() + " at " + member.address()));
@@ -43,14 +42,17 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>It lives on a daemon thread of its own, {@code dunlin-gossip-<name>}, or on one of {@link GossipThreads}, where its {@link
- * GossipListener} is called. All methods may be called from any thread, and none waits but {@link #start}, which binds, and {@link #close}.
- * What a {@link CompletableFuture} brings comes on other threads. Several members live in one JVM side by side.
+ * <p>A member runs on its own daemon thread, {@code dunlin-gossip-<name>}, or on a thread of a {@link GossipThreads}
+ * pool. Its {@link GossipListener} is called on that thread. All methods are thread-safe, and only {@link #start},
+ * which binds the sockets, and {@link #close} block. Each returned {@link CompletableFuture} is completed on a
+ * different thread. Several members can run in one JVM.
  */
 public final class Gossip implements AutoCloseable {
     private static final PrintableLog LOG = PrintableLog.of(Gossip.class.getName());
 
-    /** Nonces of encryption need it; for all else it is the seed of something faster. */
+    /**
+     * The source of encryption nonces. All other randomness comes from a faster generator that is seeded from this one.
+     */
     private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
 
     private static final String FAST_RANDOM = "L64X128MixRandom";
@@ -68,51 +70,57 @@ public final class Gossip implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean hasCalledSeeds;
 
-    /** How a join ended. */
+    /** The result of a join. */
     public record Joined(int answered, List<String> errors) {
         /**
-         * How a join ended.
+         * Creates a join result.
          *
-         * @param answered how many members answered
-         * @param errors why the others did not
+         * @param answered the number of members that responded
+         * @param errors an error message for each member that did not respond
          */
         public Joined {
             errors = List.copyOf(errors);
         }
     }
 
-    /** What became of a message that was sent reliably. */
+    /** The outcome of sending a message reliably. */
     public enum Delivery {
-        /** The member's system has it. */
+        /** The message was handed to the recipient's operating system. */
         DELIVERED,
-        /** There is no member of that name that is alive. */
+        /** No live member has the given name. */
         NO_SUCH_MEMBER,
-        /** It could not be reached, or not in time. */
+        /** The recipient was unreachable, or the transfer timed out. */
         FAILED
     }
 
-    /** As {@link #start(GossipConfig, GossipListener)}, without a listener. */
+    /** Starts a member without a listener. See {@link #start(GossipConfig, GossipListener)}. */
     public static Gossip start(GossipConfig config) throws IOException {
         return start(config, GossipListener.NONE);
     }
 
     /**
-     * Starts a member on a thread of its own: it listens when this returns, and begins to join its seeds.
+     * Starts a member on its own thread. The member is listening when this method returns, and joins its seeds in the
+     * background.
      *
-     * @throws IllegalArgumentException if the configuration does not say where others reach it
-     * @throws IOException if it cannot listen there: the address is not this host's, or the port is in use
+     * @throws IllegalArgumentException if the configuration has no address at which other members can reach this one
+     * @throws IOException if the listen address does not belong to this host, or the port is in use
      */
     public static Gossip start(GossipConfig config, GossipListener listener) throws IOException {
         return start(config, listener, null);
     }
 
-    /** The same on a thread shared with other members; {@code threads} stay the caller's, to be closed after this. */
+    /**
+     * Starts a member on a thread that is shared with other members. The caller still owns {@code threads} and must
+     * close it after the member.
+     */
     public static Gossip start(GossipConfig config, GossipListener listener, @Nullable GossipThreads threads)
             throws IOException {
         return start(config, listener, threads, null);
     }
 
-    /** The same without sockets, among members of this JVM that are in {@code network} too. */
+    /**
+     * Starts a member that uses no sockets and communicates only with the other members of {@code network} in this JVM.
+     */
     public static Gossip startInMemory(GossipConfig config, GossipListener listener, MemoryNetwork network)
             throws IOException {
         return start(config, listener, null, network);
@@ -127,8 +135,9 @@ public final class Gossip implements AutoCloseable {
         InetSocketAddress listen = resolve("listen", config.listen());
         HostPort advertised = config.advertise();
         if (advertised == null && listen.getAddress().isAnyLocalAddress()) {
-            throw new IllegalArgumentException("member \"" + config.name() + "\" listens on all addresses ("
-                    + config.listen() + "): give the one that others reach it by, to listen on or to advertise");
+            throw new IllegalArgumentException(
+                    "member \"" + config.name() + "\" listens on all addresses (" + config.listen()
+                            + "): set a specific listen address, or an advertise address that other members can reach");
         }
         InetSocketAddress advertise = advertised == null ? null : resolve("advertised", advertised);
         var gossip = new Gossip(config, listen, advertise, listener, threads, network);
@@ -184,13 +193,13 @@ public final class Gossip implements AutoCloseable {
     private static InetSocketAddress resolve(String what, HostPort where) throws IOException {
         var address = new InetSocketAddress(where.host(), where.port());
         if (address.isUnresolved()) {
-            throw new IOException(
-                    "unknown host in the " + what + " address " + where + ": give an address, or a known name");
+            throw new IOException("unknown host in the " + what + " address " + where
+                    + ": use an IP address or a host name that resolves");
         }
         return address;
     }
 
-    /** Names are looked up when they are called, each time. */
+    /** Converts seeds to socket addresses. Host names are resolved later, on every connection attempt. */
     private static List<InetSocketAddress> addresses(List<HostPort> seeds) {
         return seeds.stream().map(HostPort::address).toList();
     }
@@ -198,7 +207,7 @@ public final class Gossip implements AutoCloseable {
     private void tellFailedSeeds(Protocol.JoinResult result) {
         hasCalledSeeds = true;
         if (result.answered() == 0 && !closed.get()) {
-            LOG.warn("gossip {}: no seed answers yet: {}", config.name(), result.errors());
+            LOG.warn("gossip {}: no seed has responded yet: {}", config.name(), result.errors());
         }
     }
 
@@ -206,40 +215,46 @@ public final class Gossip implements AutoCloseable {
         return config;
     }
 
-    /** Whether each seed of the configuration has answered, or was called in vain: a member that knows nobody until then may not be alone. */
+    /**
+     * Returns whether the first attempt to contact each configured seed has succeeded or failed. Until then, a member
+     * that knows no other members cannot assume that it is alone.
+     */
     public boolean hasCalledSeeds() {
         return hasCalledSeeds || config.seeds().isEmpty();
     }
 
-    /** All members that are known, this one among them, in no order; also the failed and those that left, until they are forgotten. */
+    /**
+     * Returns all known members, including this one, in no particular order. Members that failed or left are included
+     * until they are purged.
+     */
     public List<Member> members() {
         return protocol.members();
     }
 
-    /** The member of that name. */
+    /** Returns the member with the given name, if it is known. */
     public Optional<Member> member(String name) {
         return members().stream().filter(member -> member.name().equals(name)).findAny();
     }
 
-    /** This member as the others see it. */
+    /** Returns the local member as other members see it. */
     public Member local() {
         return member(config.name()).orElseThrow();
     }
 
-    /** The keys as given in the configuration, to be changed while in use; empty if nothing is encrypted. */
+    /** Returns the configured key ring, which may be modified while in use, or empty if encryption is disabled. */
     public Optional<KeyRing> keyRing() {
         return Optional.ofNullable(config.keyRing());
     }
 
     /**
-     * The tables that this member shares with the others.
+     * Returns the tables that this member shares with the cluster.
      *
-     * @throws IllegalStateException if the configuration has none
+     * @throws IllegalStateException if tables are not enabled in the configuration
      */
     public Tables tables() {
         if (tables == null) {
             throw new IllegalStateException(
-                    "gossip \"" + config.name() + "\" has no tables: give their limits with GossipConfig.tables");
+                    "gossip \"" + config.name() + "\" has no tables: enable them with GossipConfig.tables");
         }
         return tables;
     }
@@ -248,59 +263,66 @@ public final class Gossip implements AutoCloseable {
         return new GossipStats(counters.snapshot(), protocol.drops(), protocol.health());
     }
 
-    /** Exchanges all state with each of these, and takes them for seeds in place of the earlier ones. */
+    /**
+     * Exchanges the full state with each of the given members, and makes them the seeds in place of the previous ones.
+     */
     public CompletableFuture<Joined> join(List<HostPort> members) {
         if (members.isEmpty() || members.size() > GossipConfig.MAX_SEEDS) {
             throw new IllegalArgumentException(
-                    members.size() + " members to join: allowed are 1 to " + GossipConfig.MAX_SEEDS);
+                    "cannot join " + members.size() + " members: expected 1 to " + GossipConfig.MAX_SEEDS);
         }
         return ask(answer -> protocol.join(
                 addresses(members), result -> answer.accept(new Joined(result.answered(), result.errors()))));
     }
 
     /**
-     * Tells all that this member leaves, so that nobody holds it for failed. The answer comes when that was told often enough, or after
-     * {@code timeout}; {@link #close} is to follow.
+     * Announces that this member is leaving, so that other members do not report it as failed. The future completes
+     * when the announcement has reached its retransmit limit, or after {@code timeout}. Call {@link #close} afterwards.
      */
     public CompletableFuture<Void> leave(Duration timeout) {
         return this.<Boolean>ask(answer -> protocol.leave(timeout, () -> answer.accept(true)))
                 .thenApply(left -> null);
     }
 
-    /** Tells all of new metadata. */
+    /** Replaces this member's metadata and announces the change to the cluster. */
     public void updateMeta(Bytes meta) {
         config.checkMeta(meta);
         run(() -> protocol.updateMeta(meta));
     }
 
     /**
-     * Has these keys from now on, in place of the last that were given here, and tells the others which they are, by fingerprints. To a member that
-     * says it has one of them as well it speaks by the newest such key; to all others, and to whoever it does not know, by the key ring's primary.
-     * Members need not be given a key at the same time; but one that is taken away should have been followed by another at all for longer than
-     * gossip takes to reach them.
+     * Rotates the encryption keys: replaces the keys of the previous call, and announces their fingerprints to the
+     * cluster. Traffic to a member that announces one of these keys is encrypted with the newest shared key. Traffic to
+     * all other members, and to unknown peers, uses the key ring's primary key. Members need not receive a new key at
+     * the same time. However, a key should be removed only after every member has had its successor for longer than the
+     * gossip propagation time.
      *
-     * @param newestFirst 16, 24 or 32 bytes each, copied: the same at all members, but for the time in which they are given them
+     * @param newestFirst the keys, 16, 24 or 32 bytes each; they are copied. All members must have the same keys,
+     *     except during a rotation
      * @throws IllegalStateException if the configuration has no key ring
      */
     public void turnKeys(List<byte[]> newestFirst) {
         if (keys == null) {
-            throw new IllegalStateException("gossip \"" + config.name() + "\" is not encrypted: give it a key ring");
+            throw new IllegalStateException("gossip \"" + config.name() + "\" is not encrypted: configure a key ring");
         }
         requireOpen();
-        keys.turn(newestFirst); // before any other hears of them
+        keys.turn(newestFirst); // install the keys before announcing them
         run(protocol::announceKeys);
     }
 
-    /** What was encrypted here with the newest of the keys that turn: packets and streams; 0 without such a key. */
+    /**
+     * Returns the number of packets and stream messages that this member has encrypted with the newest rotating key, or
+     * 0 if there is no such key.
+     */
     public long sealedByNewestKey() {
         return keys == null ? 0 : keys.sealedByNewest();
     }
 
     /**
-     * Sends a user message to all other members, best effort: by a packet to each.
+     * Sends a user message to all other members on a best-effort basis, in one packet per member.
      *
-     * @return false if so many are on their way already that this one was dropped
-     * @throws IllegalArgumentException if it is longer than fits a packet
+     * @return false if the message was dropped because too many broadcasts are in progress
+     * @throws IllegalArgumentException if the message does not fit in a packet
      */
     public boolean broadcast(Bytes data) {
         checkFits(data);
@@ -312,9 +334,10 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Sends a user message to a member, best effort: in a packet. Lost if there is no such member.
+     * Sends a user message to one member in a packet, on a best-effort basis. The message is discarded if there is no
+     * such member.
      *
-     * @throws IllegalArgumentException if it is longer than fits a packet
+     * @throws IllegalArgumentException if the message does not fit in a packet
      */
     public void send(String name, Bytes data) {
         checkFits(data);
@@ -330,15 +353,18 @@ public final class Gossip implements AutoCloseable {
         int longest = protocol.membership().maxPacketMessage();
         if (data.length() > longest) {
             throw new IllegalArgumentException("user message of " + data.length()
-                    + " bytes: allowed in a packet are up to " + longest + "; send it reliably");
+                    + " bytes does not fit in a packet: the maximum is " + longest + "; use sendReliably");
         }
     }
 
-    /** Sends a user message to a member by a stream. The member takes it if it is no longer than a twentieth of that member's heap. */
+    /**
+     * Sends a user message to one member over a stream. The recipient accepts messages of up to one twentieth of its
+     * maximum heap size.
+     */
     public CompletableFuture<Delivery> sendReliably(String name, Bytes data) {
         if (data.length() > StreamCodec.MAX_USER_MESSAGE) {
-            throw new IllegalArgumentException(
-                    "user message of " + data.length() + " bytes: allowed are up to " + StreamCodec.MAX_USER_MESSAGE);
+            throw new IllegalArgumentException("user message of " + data.length()
+                    + " bytes is too long: the maximum is " + StreamCodec.MAX_USER_MESSAGE);
         }
         return ask(answer -> {
             Member member = protocol.membership().member(name);
@@ -367,8 +393,11 @@ public final class Gossip implements AutoCloseable {
         }
     }
 
-    /** Asks on the loop. The answer completes the future on another thread, for what hangs on it may take its time. */
-    @SuppressWarnings("CollectionUndefinedEquality") // a future equals itself alone, as is meant
+    /**
+     * Runs a request on the event loop. The future is completed on another thread, because its dependent actions may be
+     * slow.
+     */
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
     private <T> CompletableFuture<T> ask(Consumer<Consumer<T>> question) {
         var future = new CompletableFuture<T>();
         awaited.add(future);
@@ -379,7 +408,7 @@ public final class Gossip implements AutoCloseable {
         return future;
     }
 
-    /** Runs a task on the loop and waits for it; on the loop, at once. */
+    /** Runs a task on the event loop and waits for its result. If called on the event loop, runs the task directly. */
     private <T> T onLoop(Callable<T> task) throws IOException {
         try {
             return loop.inEventLoop() ? task.call() : loop.submit(task).get();
@@ -414,8 +443,9 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Ends it at once, without a word: the others will see it fail, unless it {@link #leave left} before. Idempotent. Waits until its sockets
-     * are closed and its own thread has ended; but not on the loop's own thread, where a listener may call it.
+     * Stops this member immediately without notifying the cluster. Other members will report it as failed unless it has
+     * {@link #leave left}. Idempotent. Waits until the sockets are closed and the member's own thread has terminated,
+     * except when called on that thread, for example by a listener.
      */
     @Override
     public void close() {

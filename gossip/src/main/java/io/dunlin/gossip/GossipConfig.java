@@ -13,32 +13,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member is and how it finds the others. Immutable; each method returns a changed copy:
- *
+ * The identity of a member and how it finds the cluster. Immutable; each setter returns a modified copy:
  * <pre>{@code GossipConfig.named("node-01").listen("192.168.39.1").join("192.168.39.2", "seed.example:7946")}</pre>
  *
- * <p>Addresses are {@code HOST:PORT} or {@code HOST} alone, which means port {@value #DEFAULT_PORT}; IPv6 as {@code [fd00::1]:7946}.
+ * <p>An address is {@code HOST:PORT}, or {@code HOST} for port {@value #DEFAULT_PORT}. IPv6 addresses are written as
+ * {@code [fd00::1]:7946}.
  *
- * @param name unique in the cluster: 1 to {@value MessageCodec#MAX_NAME} bytes of UTF-8 without spaces
- * @param listen where packets (UDP) and streams (TCP) are taken; port 0: one that is free for both. The unspecified address takes them on
- *     all of the host's, and needs {@code advertise}
- * @param advertise where others are told to reach it, if that is not where it listens: behind NAT, or where it listens on all addresses.
- *     Port 0: the one it listens on
- * @param seeds members to join through, some of which should always be there; a name is looked up at each attempt. Those that do not answer
- *     are tried for ever, at little cost: so also parts of a cluster that forgot each other find together again. None: it waits to be joined
- * @param profile how often it asks and how long it waits
- * @param label a cluster's name, up to {@value #MAX_LABEL} bytes; others' packets are refused. Not a secret; memberlist knows labels since
- *     0.3. Empty for none
- * @param keyRing keys that everything is encrypted with, but for what goes by keys that turn ({@link Gossip#turnKeys}); stays the caller's, and may be changed while in use. Null: in the clear, and what is
- *     encrypted is refused
- * @param compression whether to compress what becomes shorter by it: half the bytes in large clusters, for some microseconds each. What
- *     others compressed is always understood
- * @param meta what it tells all others of itself, up to {@value Message#MAX_META} bytes; with a key ring up to {@value #MAX_META_ENCRYPTED}, as a
- *     member also tells which keys it has
- * @param protocol the version of memberlist's protocol that it speaks, {@value #MIN_PROTOCOL} to {@value #MAX_PROTOCOL}. All are understood.
- *     {@value #DEFAULT_PROTOCOL} is what memberlist speaks by itself; 5 also protects packets by a checksum
- * @param tables how much the tables keep that the members share; null: there are none here. Members that know nothing of tables, because they
- *     are made of memberlist, get their messages as user messages that they do not understand
+ * @param name the member's name, unique in the cluster: 1 to {@value MessageCodec#MAX_NAME} bytes of UTF-8 without
+ *     spaces
+ * @param listen the address to bind for packets (UDP) and streams (TCP). Port 0 selects a port that is free for both.
+ *     The wildcard address binds all of the host's addresses and requires {@code advertise}
+ * @param advertise the address announced to other members if it differs from the listen address, for example behind NAT
+ *     or with a wildcard listen address. Port 0 means the listen port
+ * @param seeds the members to join through, some of which should always be running. Host names are resolved on every
+ *     attempt. Unresponsive seeds are retried indefinitely at low cost, which also reunites partitions that have
+ *     forgotten each other. With no seeds, the member waits for others to join it
+ * @param profile the protocol's intervals and timeouts
+ * @param label the cluster's name, up to {@value #MAX_LABEL} bytes, or empty for none. Packets with a different label
+ *     are rejected. The label is not secret. memberlist supports labels since version 0.3
+ * @param keyRing the keys that encrypt all traffic for which no rotating key applies ({@link Gossip#turnKeys}). The
+ *     caller still owns the ring and may modify it while in use. If null, traffic is sent in plaintext and encrypted
+ *     traffic is rejected
+ * @param compression whether to compress messages when that makes them shorter. This halves the traffic in large
+ *     clusters and costs a few microseconds per message. Compressed messages from other members are always accepted
+ * @param meta the metadata announced to all other members, up to {@value Message#MAX_META} bytes. With a key ring the
+ *     limit is {@value #MAX_META_ENCRYPTED}, because the member also announces its key fingerprints
+ * @param protocol the memberlist protocol version to send, {@value #MIN_PROTOCOL} to {@value #MAX_PROTOCOL}. All
+ *     versions are accepted. {@value #DEFAULT_PROTOCOL} is memberlist's default; 5 adds a checksum to packets
+ * @param tables the size limits of the shared tables, or null to disable tables on this member. Plain memberlist
+ *     members see table messages as unrecognized user messages
  */
 public record GossipConfig(
         String name,
@@ -52,7 +55,7 @@ public record GossipConfig(
         Bytes meta,
         int protocol,
         @Nullable TableLimits tables) {
-    /** What memberlist's users have open. */
+    /** The conventional memberlist port. */
     public static final int DEFAULT_PORT = 7946;
 
     public static final int MIN_PROTOCOL = 1;
@@ -61,41 +64,45 @@ public record GossipConfig(
     public static final int MAX_LABEL = 255;
     public static final int MAX_META_ENCRYPTED = Message.MAX_META - KeyAnnouncement.MAX_LENGTH;
 
-    /** Each costs a call now and then for ever. */
+    /** The maximum number of seeds. The number is limited because seeds are retried periodically and indefinitely. */
     public static final int MAX_SEEDS = 64;
 
     public GossipConfig {
         int length = name.getBytes(UTF_8).length;
         if (length < 1 || length > MessageCodec.MAX_NAME || !name.codePoints().allMatch(GossipConfig::isPrintable)) {
-            throw new IllegalArgumentException("member name \"" + name + "\": allowed are 1 to " + MessageCodec.MAX_NAME
-                    + " bytes of UTF-8 without spaces and control characters");
+            throw new IllegalArgumentException("invalid member name \"" + name + "\": expected 1 to "
+                    + MessageCodec.MAX_NAME + " bytes of UTF-8 without spaces or control characters");
         }
         seeds = List.copyOf(seeds);
         if (seeds.size() > MAX_SEEDS) {
-            throw new IllegalArgumentException("member \"" + name + "\": " + seeds.size() + " seeds: allowed are up to "
-                    + MAX_SEEDS + "; a few that are always there are enough");
+            throw new IllegalArgumentException("member \"" + name + "\": " + seeds.size()
+                    + " seeds are too many: the maximum is " + MAX_SEEDS + "; a few stable members are enough");
         }
         int labelLength = label.getBytes(UTF_8).length;
         if (labelLength > MAX_LABEL) {
             throw new IllegalArgumentException("member \"" + name + "\": label of " + labelLength
-                    + " bytes: allowed are up to " + MAX_LABEL + " bytes of UTF-8");
+                    + " bytes is too long: the maximum is " + MAX_LABEL + " bytes of UTF-8");
         }
         checkMeta(name, keyRing, meta);
         if (protocol < MIN_PROTOCOL || protocol > MAX_PROTOCOL) {
-            throw new IllegalArgumentException("member \"" + name + "\": protocol version " + protocol
-                    + ": allowed are " + MIN_PROTOCOL + " to " + MAX_PROTOCOL);
+            throw new IllegalArgumentException("member \"" + name + "\": invalid protocol version " + protocol
+                    + ": expected " + MIN_PROTOCOL + " to " + MAX_PROTOCOL);
         }
     }
 
     private static void checkMeta(String name, @Nullable KeyRing keyRing, Bytes meta) {
         int most = keyRing == null ? Message.MAX_META : MAX_META_ENCRYPTED;
         if (meta.length() > most) {
-            throw new IllegalArgumentException(
-                    "member \"" + name + "\": metadata of " + meta.length() + " bytes: allowed are up to " + most);
+            throw new IllegalArgumentException("member \"" + name + "\": metadata of " + meta.length()
+                    + " bytes is too long: the maximum is " + most);
         }
     }
 
-    /** @throws IllegalArgumentException if a member that is configured so cannot say that of itself: it is too long */
+    /**
+     * Checks that {@code other} is valid metadata for a member with this configuration.
+     *
+     * @throws IllegalArgumentException if the metadata is too long
+     */
     void checkMeta(Bytes other) {
         checkMeta(name, keyRing, other);
     }
@@ -149,7 +156,7 @@ public record GossipConfig(
                 tables);
     }
 
-    /** Adds seeds. */
+    /** Returns a copy with the given seeds added. */
     public GossipConfig join(String... addresses) {
         var more = new ArrayList<>(seeds);
         for (String address : addresses) {
@@ -193,7 +200,7 @@ public record GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, limits);
     }
 
-    /** A copy with {@code seeds} in place of what there was. */
+    /** Returns a copy with the seeds replaced by {@code seeds}. */
     public GossipConfig seeds(List<HostPort> seeds) {
         return new GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);

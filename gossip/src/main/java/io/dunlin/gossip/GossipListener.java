@@ -3,29 +3,33 @@ package io.dunlin.gossip;
 import io.dunlin.gossip.wire.Bytes;
 
 /**
- * Who is told what a {@link Gossip} sees. All methods are called on its own thread, one at a time and in the order of what happened, so that
- * nothing is missed and nothing is waiting: they must be quick and never block, for nobody is probed and no probe is answered meanwhile.
- * Give what takes longer to another thread. They may call the {@link Gossip}. What they throw is logged, and goes no further.
+ * Receives the membership events and user messages of a {@link Gossip} member. All methods are called on the member's
+ * thread, one at a time and in event order; events are never dropped or queued. The methods must return quickly and
+ * never block, because the member neither sends nor answers probes while they run. Hand longer work to another thread.
+ * The methods may call the {@link Gossip}. Exceptions they throw are logged and not propagated.
  */
 public interface GossipListener {
-    /** A listener that does not care. */
+    /** A listener that ignores all events. */
     GossipListener NONE = new GossipListener() {};
 
-    /** A member is there, or there again. This one tells of itself first. */
+    /** Called when a member joins or rejoins. The first call reports the local member. */
     default void joined(Member member) {}
 
-    /** A member's metadata, address or versions changed. */
+    /** Called when a member's metadata, address or versions change. */
     default void updated(Member member) {}
 
-    /** A member left of its own will. */
+    /** Called when a member leaves gracefully. */
     default void left(Member member) {}
 
-    /** A member is held for dead: nobody has been able to reach it for as long as the profile says. */
+    /**
+     * Called when a member is declared dead, because no member could reach it within the profile's suspicion timeout.
+     */
     default void failed(Member member) {}
 
     /**
-     * A user message came. The same message may come several times, or not at all if it came by packet; memberlist tells neither who sent it
-     * nor which one it is, so put into it what you need.
+     * Called when a user message arrives. A message may be delivered more than once, and one sent in a packet may be
+     * lost. The memberlist protocol carries neither a sender nor a message ID, so include them in the payload if you
+     * need them.
      */
     default void message(Bytes data) {}
 }

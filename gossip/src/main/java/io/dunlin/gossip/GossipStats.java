@@ -4,10 +4,10 @@ import io.dunlin.gossip.transport.TransportCounter;
 import java.util.Map;
 
 /**
- * What a member has done since it started. A snapshot.
+ * A snapshot of a member's counters since it started.
  *
- * @param transport what it received, sent and refused on its sockets; each counter present
- * @param drops what was refused or dropped above them, by reason; reasons that did not occur are absent
- * @param health local health score of Lifeguard: 0 is best, {@link Profile#awarenessMax} − 1 worst
+ * @param transport the traffic received, sent and rejected on the sockets; every counter is present
+ * @param drops the number of messages dropped above the transport, by reason; reasons that never occurred are omitted
+ * @param health the Lifeguard local health score, from 0 (best) to {@link Profile#awarenessMax} − 1 (worst)
  */
 public record GossipStats(Map<TransportCounter, Long> transport, Map<String, Long> drops, int health) {}

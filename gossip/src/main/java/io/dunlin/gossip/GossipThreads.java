@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Threads that members of this JVM share: each member lives on one of them. Without, each member has one of its own; a thread is enough for
- * some hundred members in quiet. To be closed after its members.
+ * A pool of threads shared by members in one JVM. Each member runs on one thread of the pool; without a pool, each
+ * member has its own thread. One thread can serve several hundred idle members. Close the pool after closing its
+ * members.
  */
 public final class GossipThreads implements AutoCloseable {
     private static final int MAX_THREADS = 64;
@@ -21,16 +22,16 @@ public final class GossipThreads implements AutoCloseable {
         this.loops = new MultiThreadIoEventLoopGroup(count, factory, NioIoHandler.newFactory());
     }
 
-    /** Daemon threads by the name of {@code dunlin-gossip-<number>}. */
+    /** Starts a pool of daemon threads named {@code dunlin-gossip-<number>}. */
     public static GossipThreads start(int count) {
         if (count < 1 || count > MAX_THREADS) {
-            throw new IllegalArgumentException(count + " threads: allowed are 1 to " + MAX_THREADS);
+            throw new IllegalArgumentException("invalid thread count " + count + ": expected 1 to " + MAX_THREADS);
         }
         var number = new AtomicInteger();
         return new GossipThreads(count, task -> thread(task, Integer.toString(number.getAndIncrement())));
     }
 
-    /** One for a single member. */
+    /** Creates a pool with one thread for a single member. */
     static GossipThreads of(String member) {
         return new GossipThreads(1, task -> thread(task, member));
     }
@@ -41,20 +42,22 @@ public final class GossipThreads implements AutoCloseable {
         return thread;
     }
 
-    /** The one for the next member. */
+    /** Returns the event loop to assign to the next member. */
     EventLoop next() {
         return loops.next();
     }
 
-    /** Ends the threads, and waits for that; idempotent. Not on one of them. */
+    /**
+     * Stops the threads and waits for them to terminate. Idempotent. Must not be called from one of the pool's threads.
+     */
     @Override
     public void close() {
         end();
         loops.terminationFuture().awaitUninterruptibly();
     }
 
-    /** Ends the threads once what waits has run; does not wait for it. */
-    @SuppressWarnings("FutureReturnValueIgnored") // close() waits for what counts
+    /** Stops the threads after their pending tasks have run, without waiting for termination. */
+    @SuppressWarnings("FutureReturnValueIgnored") // close() waits on the termination future instead
     void end() {
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }

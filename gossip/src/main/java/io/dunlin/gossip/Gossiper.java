@@ -5,7 +5,7 @@ import io.dunlin.gossip.wire.Message.NodeState;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Sends news to a few random members each gossip interval, as long as there is any. */
+/** Sends pending updates to a few random members in every gossip interval. */
 final class Gossiper {
     private final Profile profile;
     private final Clock clock;
@@ -49,8 +49,9 @@ final class Gossiper {
     }
 
     /**
-     * Those who failed hear for a while that they did, until they are forgotten: they may know better. Not of a member that leaves, which speaks a few
-     * times only: where others have just failed, nobody alive might hear it.
+     * Returns whether a member is a valid gossip target. Dead members remain targets until they are purged, so that
+     * they can refute their death. A leaving member skips them: it sends only a few packets, and after a mass failure
+     * none of those might reach a live member.
      */
     private boolean hears(NodeState state) {
         if (roster.isSelf(state.name())) {

@@ -3,13 +3,20 @@ package io.dunlin.gossip;
 import io.dunlin.gossip.transport.Clock;
 import java.util.function.BooleanSupplier;
 
-/** A clock whose tasks cannot end its thread, as what one of them throws is counted and told to the observer, and which ends with its protocol. */
+/**
+ * A clock that keeps a failing task from terminating the thread: exceptions are counted and reported to the observer.
+ * No task runs after the protocol has stopped.
+ */
 final class GuardedClock implements Clock {
     private final Clock clock;
     private final DropCounters drops;
     private final BooleanSupplier stopped;
 
-    /** @param stopped whether no task is to run any more */
+    /**
+     * Wraps {@code clock}.
+     *
+     * @param stopped returns true once tasks must not run
+     */
     GuardedClock(Clock clock, DropCounters drops, BooleanSupplier stopped) {
         this.clock = clock;
         this.drops = drops;
@@ -36,14 +43,15 @@ final class GuardedClock implements Clock {
         return clock.schedule(delayNanos, () -> run(task));
     }
 
-    /** Runs {@code task} at once. */
+    /** Runs {@code task} immediately, on the calling thread. */
     void run(Runnable task) {
         if (stopped.getAsBoolean()) {
             return;
         }
         try {
             task.run();
-        } catch (RuntimeException | VirtualMachineError e) { // want of memory, which others may have taken, passes over
+            // running out of memory may be temporary and caused by other code
+        } catch (RuntimeException | VirtualMachineError e) {
             drops.count(DropReason.FAILED, e.toString(), null);
         }
     }

@@ -4,12 +4,21 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Notices that of packets and streams only one kind gets through to a member: some firewall knows one of the two protocols of gossip's port. */
+/**
+ * Detects that a member is reachable only by UDP or only by TCP, which usually means that a firewall admits just one
+ * protocol on the gossip port.
+ */
 final class HalfOpenWatch {
-    /** So many probes in a row have to be answered by stream alone, as single packets get lost. */
+    /**
+     * The number of consecutive probes answered only over TCP after which UDP is considered blocked. A single lost
+     * packet is normal.
+     */
     private static final int LOST_PROBES = 3;
 
-    /** So many streams in a row have to fail, with an answer by packet after each, as a member that starts anew refuses some. */
+    /**
+     * The number of consecutive stream failures, each followed by a UDP ack, after which TCP is considered blocked. A
+     * restarting member refuses some connections.
+     */
     private static final int FAILED_STREAMS = 2;
 
     private static final int MOST_WATCHED = 1000;
@@ -22,13 +31,13 @@ final class HalfOpenWatch {
     }
 
     private final Observer observer;
-    private final Map<InetSocketAddress, Watched> members = new HashMap<>(); // with something lost
+    private final Map<InetSocketAddress, Watched> members = new HashMap<>(); // only members with recent failures
 
     HalfOpenWatch(Observer observer) {
         this.observer = observer;
     }
 
-    /** A probe was answered at once, by packet. */
+    /** Records that a probe was answered over UDP within the probe timeout. */
     void answeredByPacket(InetSocketAddress address) {
         Watched member = members.get(address);
         if (member == null) {
@@ -44,7 +53,7 @@ final class HalfOpenWatch {
         }
     }
 
-    /** Packets brought no answer to a probe, and a stream did. */
+    /** Records that a probe was answered over TCP but not over UDP. */
     void answeredByStream(InetSocketAddress address) {
         Watched member = watched(address);
         member.failedStreams = 0;
@@ -55,7 +64,7 @@ final class HalfOpenWatch {
         }
     }
 
-    /** Whether what a member is to hear has to go by stream. */
+    /** Returns whether UDP to a member is considered blocked, so that messages must be sent over TCP. */
     boolean losesPackets(InetSocketAddress address) {
         Watched member = members.get(address);
         return member != null && member.lostProbes >= LOST_PROBES;
@@ -81,7 +90,7 @@ final class HalfOpenWatch {
 
     private Watched watched(InetSocketAddress address) {
         if (members.size() >= MOST_WATCHED && !members.containsKey(address)) {
-            members.clear(); // so much is lost that no firewall is the reason
+            members.clear(); // failures this widespread are not caused by a firewall
         }
         return members.computeIfAbsent(address, _ -> new Watched());
     }

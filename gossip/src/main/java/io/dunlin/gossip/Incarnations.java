@@ -3,23 +3,26 @@ package io.dunlin.gossip;
 import java.time.Instant;
 
 /**
- * The numbers that order what is said of a member. They begin at the wall clock's seconds since 2020, so that a member that restarts says more
- * than anything that still goes round about it; each refutation and change of metadata adds one. They are 32 bits on the wire: the clock fills
- * them in 2156. memberlist's own begin at 1, and learn from their peers what they said before.
+ * Rules for incarnation numbers, which order the updates about a member. A member starts at the wall-clock seconds
+ * since 2020, so that after a restart it overrides any update about it that is still circulating. Each refutation and
+ * metadata change adds one. The wire format has 32 bits, which the clock exhausts in 2156. memberlist itself starts at
+ * 1 and learns its previous incarnation from its peers.
  *
- * <p>A forged number near 2^32 would leave its victim nothing greater to say. So what runs ahead of the clock by more than {@link #ALLOWANCE}
- * is ignored, by the victim and by everybody else alike, unless it is what is known already or a few steps above it: whatever number is
- * believed can be answered, and the answer is believed as well. Clocks may be wrong by decades, as those of machines without a battery are at
- * boot (1970). Memberlist's own agents believe all; there a victim is locked out until they have forgotten it.
+ * <p>A forged incarnation near 2^32 would leave the victim unable to refute it. Therefore every member, including the
+ * victim, ignores an incarnation that is more than {@link #ALLOWANCE} ahead of the clock, unless it is at most a few
+ * steps above the known one. Any accepted incarnation can thus be refuted, and the refutation is accepted too. The
+ * allowance tolerates clocks that are wrong by decades, as on machines that boot in 1970 because they have no battery.
+ * memberlist agents accept any incarnation, so they lock a victim out until they purge it.
  */
 final class Incarnations {
-    /** The largest on the wire. */
+    /** The largest incarnation that the wire format can carry. */
     static final long MAX = 0xFFFF_FFFFL;
-    /** 34 years, in seconds. */
+    /** How far an incarnation may be ahead of the clock, in seconds (34 years). */
     static final long ALLOWANCE = 1L << 30;
     /**
-     * How far an alive message may step beyond what is known, wherever the clock is. It is the answer to an accusation which the receiver may
-     * not have heard, or to a few; who missed more believes it when the clock has come so far, a second later for each.
+     * How far an alive message may exceed the known incarnation, regardless of the clock. This admits refutations of a
+     * few accusations that the receiver missed. A receiver that missed more accepts the message when its clock catches
+     * up, one second later for each additional step.
      */
     static final int STEPS = 16;
 
@@ -28,22 +31,26 @@ final class Incarnations {
 
     private Incarnations() {}
 
-    /** What a member that starts now begins with: never 0, which says nothing. */
+    /**
+     * Returns the initial incarnation for a member that starts at the given time. Never returns 0, which means unknown.
+     */
     static long atStart(long wallMillis) {
         return Math.clamp(wallMillis / 1000 - EPOCH_SECONDS, 1, MAX);
     }
 
-    /** The one that overrules {@code said}. At the very end there is none, and the largest has to do. */
+    /** Returns the incarnation that overrides {@code said}, saturating at {@link #MAX}. */
     static long after(long said) {
         return Math.min(said + 1, MAX);
     }
 
-    /** Whether to believe that a member speaks with {@code incarnation}; {@code known} is 0 for one that is unknown. */
+    /**
+     * Returns whether an alive message with {@code incarnation} is plausible. {@code known} is 0 for an unknown member.
+     */
     static boolean plausibleAlive(long incarnation, long known, long wallMillis) {
         return incarnation <= Math.max(known + STEPS, atStart(wallMillis) + ALLOWANCE);
     }
 
-    /** Whether to believe an accusation of a member with {@code incarnation}. */
+    /** Returns whether a suspect or dead message with {@code incarnation} is plausible. */
     static boolean plausibleAccusation(long incarnation, long known, long wallMillis) {
         return incarnation <= Math.max(known, atStart(wallMillis) + ALLOWANCE);
     }

@@ -7,14 +7,18 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By which key a member is spoken to. Null is the primary key of the ring, by which all are spoken to that have not said that they have a better
- * one, or that are known by their address alone.
+ * Selects the encryption key for messages to a member. A null result means the key ring's primary key, which is used
+ * for members that have not announced a shared rotating key and for peers known only by address.
  */
 final class KeyChoice {
     private final @Nullable TurningKeys keys;
     private final MemberTable table;
 
-    /** @param keys null where nothing is encrypted */
+    /**
+     * Creates a selector.
+     *
+     * @param keys the rotating keys, or null if encryption is disabled
+     */
     KeyChoice(@Nullable TurningKeys keys, MemberTable table) {
         this.keys = keys;
         this.table = table;
@@ -24,7 +28,7 @@ final class KeyChoice {
         return keys == null ? null : keys.keyFor(member.meta());
     }
 
-    /** The same of a member by that name, if it is there that it is reached. */
+    /** Returns the key for the named member, or null if that member is not known at {@code address}. */
     KeyRing.@Nullable Key of(String name, InetSocketAddress address) {
         NodeState known = table.get(name);
         return known == null || !known.address().equals(address) ? null : of(known);

@@ -7,70 +7,84 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What rides on membership: tables, and user messages. All methods are called on the protocol's thread ({@link Clock}).
+ * An application layer on top of membership, such as tables or user messages. All methods are called on the protocol
+ * thread ({@link Clock}).
  */
 interface Layer {
-    /** Before anything else: through which it speaks. */
+    /** Supplies the interface through which the layer sends messages. Called before any other method. */
     void start(Membership membership);
 
-    /** A user message came, by packet or by stream; {@code data} is the layer's to keep. memberlist does not drop repeats, so neither do we. */
+    /**
+     * Handles a user message received in a packet or on a stream. The layer takes ownership of {@code data}. As in
+     * memberlist, duplicates are not filtered.
+     */
     void message(byte[] data);
 
     /**
-     * Fills what is left of a packet that goes out anyway.
+     * Piggybacks messages on an outgoing packet.
      *
-     * @param to the member that it goes to; null if that is not known
-     * @param overhead bytes that each message takes beyond its own
-     * @param space bytes left
-     * @param out takes each message (the data of a user message)
+     * @param to the name of the recipient, or null if unknown
+     * @param overhead the framing bytes added to each message
+     * @param space the free space in the packet, in bytes
+     * @param out receives the payload of each user message
      */
     void gossip(@Nullable String to, int overhead, int space, Consumer<byte[]> out);
 
     /**
-     * What a push/pull carries to the peer; empty for nothing.
+     * Returns the state to send in a push/pull exchange, or an empty array for none.
      *
-     * @param to the peer, or several of which it is one; empty if nothing is known of it
+     * @param to the members that the peer may be; empty if the peer is unknown
      */
     byte[] localState(boolean join, List<Member> to);
 
-    /** What a push/pull brought. {@code from} is where the peer's gossip is reached if it named itself, else null. */
+    /**
+     * Merges the state received in a push/pull exchange. {@code from} is the peer's gossip address, or null if the peer
+     * did not identify itself.
+     */
     void remoteState(byte[] state, boolean join, @Nullable InetSocketAddress from);
 
     void joined(Member member);
 
-    /** Its address, metadata or versions changed. */
+    /** Called when a member's address, metadata or versions change. */
     void updated(Member member);
 
-    /** It failed ({@link Member.State#DEAD}) or left ({@link Member.State#LEFT}). */
+    /** Called when a member fails ({@link Member.State#DEAD}) or leaves ({@link Member.State#LEFT}). */
     void gone(Member member);
 
-    /** How a layer speaks; on the protocol's thread. */
+    /** The membership operations available to a layer. Confined to the protocol thread. */
     interface Membership {
         Clock clock();
 
         String localName();
 
-        /** Members that are alive or suspect, this one among them. Valid until the next callback. */
+        /**
+         * Returns the alive and suspect members, including the local one. The list is valid until the next callback.
+         */
         List<Member> members();
 
-        /** The member of that name; null where none is alive or suspect. */
+        /** Returns the alive or suspect member with the given name, or null if there is none. */
         @Nullable
         Member member(String name);
 
-        /** A random member that is alive and not this one; null if there is none. */
+        /** Returns a random alive member other than the local one, or null if there is none. */
         @Nullable
         Member random();
 
-        /** Sends a user message in a packet, at once, best effort. At most {@link #maxPacketMessage} bytes. */
+        /**
+         * Sends a user message of at most {@link #maxPacketMessage} bytes immediately in a packet, on a best-effort
+         * basis.
+         */
         void send(Member to, byte[] data);
 
-        /** Sends a user message by stream; {@code done} is told whether the peer's system took it. */
+        /**
+         * Sends a user message over a stream. {@code done} receives whether the peer's operating system accepted it.
+         */
         void sendReliably(Member to, byte[] data, Consumer<Boolean> done);
 
-        /** Times that each member is to send a piece of news: retransmitMult · ceil(log10(n + 1)). */
+        /** Returns how many times each member transmits an update: retransmitMult · ceil(log10(n + 1)). */
         int retransmitLimit();
 
-        /** The longest data of a user message that fits a packet. */
+        /** Returns the maximum payload of a user message that fits in a packet, in bytes. */
         int maxPacketMessage();
     }
 }

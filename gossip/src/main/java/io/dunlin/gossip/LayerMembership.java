@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** How a layer speaks: a narrow door to the protocol's parts. */
+/** The narrow view of the protocol's components through which a layer sends messages. */
 final class LayerMembership implements Layer.Membership {
     private final ProtocolConfig config;
     private final Clock clock;

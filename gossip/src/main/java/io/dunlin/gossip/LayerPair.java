@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tables and the program's own user messages on one membership: tables know their messages, all others are the program's. */
+/**
+ * Multiplexes tables and user messages over one membership. Table messages go to the table layer, and all others to the
+ * application.
+ */
 record LayerPair(Layer tables, UserMessages messages) implements Layer {
     @Override
     public void start(Membership membership) {

@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a {@link GossipListener} what the protocol tells, so that no failure of it reaches the protocol; and the log what was dropped. */
+/**
+ * Forwards protocol events to a {@link GossipListener}, isolates the protocol from the listener's exceptions, and logs
+ * dropped messages.
+ */
 final class Listening implements Observer {
     private static final PrintableLog LOG = PrintableLog.of(Gossip.class.getName());
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -51,7 +54,7 @@ final class Listening implements Observer {
     @Override
     public void merged(List<Member> strangers) {
         LOG.warn(
-                "gossip {}: two clusters have become one: nobody here knew {}. Clusters that are to stay apart need a label or a key each",
+                "gossip {}: two clusters have merged: {} were previously unknown. To keep clusters apart, give each its own label or key",
                 name,
                 strangers.stream()
                         .map(member -> member.name() + " at " + HostPort.text(member.address()))
@@ -61,7 +64,7 @@ final class Listening implements Observer {
     @Override
     public void halfOpen(InetSocketAddress member, boolean packets) {
         LOG.warn(
-                "gossip {}: {} does not get through to {}, though {} does: news is late, and members may be taken for failed; look for a firewall on"
+                "gossip {}: {} does not get through to {}, although {} does: updates are delayed and members may be reported as failed; check the firewalls on"
                         + " both hosts and between them",
                 name,
                 packets ? "UDP" : "TCP",
@@ -78,9 +81,9 @@ final class Listening implements Observer {
             call.run();
         } catch (RuntimeException e) {
             long now = clock.nanoTime();
-            if (now - quietUntil >= 0) { // what a peer sends may be what it fails on, each time
+            if (now - quietUntil >= 0) { // rate-limited, because a peer's messages could trigger the failure repeatedly
                 quietUntil = now + QUIET_NANOS;
-                LOG.error("gossip {}: its listener failed", name, e);
+                LOG.error("gossip {}: the listener threw an exception", name, e);
             }
         }
     }
@@ -88,7 +91,7 @@ final class Listening implements Observer {
     @Override
     public void dropped(Enum<?> reason, String what, @Nullable InetSocketAddress from) {
         LOG.warn(
-                "gossip {}: {}{}{} (counted, and told once a minute)",
+                "gossip {}: {}{}{} (always counted, logged at most once a minute)",
                 name,
                 reason,
                 from == null ? "" : " from " + HostPort.text(from),

@@ -3,20 +3,21 @@ package io.dunlin.gossip;
 import java.time.Duration;
 
 /**
- * Lifeguard's local health: a score of how far this member's own view is to be trusted. 0 is healthy; each sign that the fault may be its own
- * (no answer to a probe, not even a nack from those who were asked to help; being suspected itself) adds to it, each answered probe takes one
- * off. A member with a high score probes more slowly and waits longer.
+ * Lifeguard's local health score, which estimates how reliable this member's own observations are. A score of 0 is
+ * healthy. The score rises with each sign of a local fault: a probe that gets neither an ack nor the expected nacks, or
+ * a suspicion of this member. Each successful probe lowers it by one. A member with a high score probes less often and
+ * uses longer timeouts.
  */
 final class LocalHealth {
     private final int max;
     private volatile int score;
 
-    /** Scores run from 0 to {@code awarenessMax} − 1; 1 switches it off. */
+    /** Creates a score that ranges from 0 to {@code awarenessMax} − 1. A value of 1 disables the mechanism. */
     LocalHealth(int awarenessMax) {
         this.max = awarenessMax - 1;
     }
 
-    /** From any thread. */
+    /** Returns the current score. Thread-safe. */
     int score() {
         return score;
     }
@@ -29,7 +30,7 @@ final class LocalHealth {
         score = Math.max(0, score - 1);
     }
 
-    /** {@code duration} stretched by the score, in nanoseconds. */
+    /** Returns {@code duration} multiplied by the score plus one, in nanoseconds. */
     long scale(Duration duration) {
         return duration.toNanos() * (score + 1);
     }

@@ -5,16 +5,19 @@ import io.dunlin.gossip.wire.Message.Versions;
 import java.net.InetSocketAddress;
 
 /**
- * A member as this one knows it; immutable.
+ * An immutable snapshot of a member, as seen by the local member.
  *
- * @param name unique in the cluster
- * @param address what it advertises; its gossip is reached there by UDP and TCP
- * @param meta what it says of itself, up to 512 bytes
- * @param versions of the protocols that it speaks
- * @param state what it is held for
+ * @param name the member's name, unique in the cluster
+ * @param address the advertised address, at which the member receives gossip over UDP and TCP
+ * @param meta the member's metadata, up to 512 bytes
+ * @param versions the protocol versions that the member supports and uses
+ * @param state the member's state according to the failure detector
  */
 public record Member(String name, InetSocketAddress address, Bytes meta, Versions versions, State state) {
-    /** A suspect member still counts as one; a dead or left one is listed until it is forgotten. */
+    /**
+     * The state of a member. A suspect member still counts as a member. A member that is dead or has left is listed
+     * until it is purged.
+     */
     public enum State {
         ALIVE,
         SUSPECT,

@@ -14,55 +14,65 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of each member, this one among them, in the order in which members are probed.
+ * The state of every known member, including the local one, and the order in which members are probed.
  *
- * <p>An entry is one reference to an immutable state, an index into which names are hashed, and a place in the order: some 16 bytes, beside
- * the state, which members in one JVM may share. A map of objects would take ten times that, and in a simulation of 10,000 members, who know
- * 10,000 each, that is the difference between one gigabyte and ten.
+ * <p>An entry consists of a reference to an immutable state, a slot in the name index and a position in the probe
+ * order. That is about 16 bytes plus the state, which members in one JVM can share. A map of objects would be ten times
+ * larger, which for a simulation of 10,000 members is ten gigabytes instead of one.
  *
- * <p>Changed and read on the protocol's thread; {@link #snapshot} may be asked for from any.
+ * <p>Confined to the protocol thread, except that {@link #snapshot} is thread-safe.
  */
 final class MemberTable {
-    /** What is listed at the most; names are invented easily by who can send at all. */
+    /** The maximum number of members. The table must be bounded because any sender can invent member names. */
     static final int MAX_MEMBERS = 1 << 17;
 
-    /** Bytes of heap that have to be there for each member. The table takes up to 1.5 KB for one, and mostly a quarter of that. */
+    /** The heap required per member, in bytes. An entry takes at most 1.5 KB, and typically a quarter of that. */
     private static final int HEAP_FOR_MEMBER = 4096;
 
     private static final int FIRST_CAPACITY = 16;
 
     private final RandomGenerator random;
     private final int mostMembers;
-    /** In no order; the first {@link #size} are used. Written under the lock, as are the others that a snapshot reads. */
+    /**
+     * The member states, unordered; the first {@link #size} elements are in use. Written under the lock, like all
+     * fields that a snapshot reads.
+     */
     private NodeState[] states = new NodeState[FIRST_CAPACITY];
 
     private int size;
-    /** An open hash of names: the index of a state + 1, or 0. At most half full. */
+    /**
+     * An open-addressing hash index by name, at most half full. Each slot holds the index of a state plus 1, or 0 if
+     * empty.
+     */
     private int[] slots = new int[FIRST_CAPACITY * 2];
-    /** Indexes of states in the order of the round of probes. */
+    /** The indexes of the states, in probe order. */
     private int[] order = new int[FIRST_CAPACITY];
 
     private int cursor;
     private int live;
-    /** Since when those that are dead or left are, in the clock's time; the longest first. */
+    /** The time at which each departed member died or left, in nanoseconds, oldest first. */
     private final Map<String, Long> goneSince = new LinkedHashMap<>();
 
     private volatile @Nullable Snapshot snapshot;
 
-    /** @param maxHeap the most memory that the process may have, in bytes */
+    /**
+     * Creates an empty table.
+     *
+     * @param maxHeap the maximum heap size of the process, in bytes
+     */
     MemberTable(RandomGenerator random, long maxHeap) {
         this.random = random;
         this.mostMembers = (int) Math.min(MAX_MEMBERS, maxHeap / HEAP_FOR_MEMBER);
     }
 
-    /** What was known at one moment: {@code all}, and those of them that are alive or suspect. */
+    /** The members at one point in time: {@code all} members, and the {@code live} ones, which are alive or suspect. */
     record Snapshot(List<Member> all, List<Member> live) {}
 
     int size() {
         return size;
     }
 
-    /** How many are alive or suspect. */
+    /** Returns the number of alive or suspect members. */
     int live() {
         return live;
     }
@@ -73,7 +83,7 @@ final class MemberTable {
         return slots[slot] == 0 ? null : states[slots[slot] - 1];
     }
 
-    /** The states themselves, to be read until the next change. */
+    /** Returns a view of the states that is valid until the table next changes. */
     List<NodeState> states() {
         NodeState[] now = states;
         int length = size;
@@ -90,12 +100,12 @@ final class MemberTable {
         };
     }
 
-    /** Since when a dead or left member is; the present for all others. */
+    /** Returns the time at which a member died or left, or {@code nowNanos} for any other member. */
     long goneSince(String name, long nowNanos) {
         return goneSince.getOrDefault(name, nowNanos);
     }
 
-    /** Adds a member, at a random place of the round, or replaces what is known of it. Must not be full. */
+    /** Adds a member at a random position in the probe order, or replaces its state. The table must not be full. */
     synchronized void put(NodeState state, long nowNanos) {
         if (size == states.length) {
             states = Arrays.copyOf(states, size * 2);
@@ -132,8 +142,8 @@ final class MemberTable {
     }
 
     /**
-     * The next of the round that {@code wanted} accepts; null if there is none. Where a round ends, the next begins in a new order: no member
-     * waits for its probe much longer than others, and none can know when it comes.
+     * Returns the next member in probe order that {@code wanted} accepts, or null if there is none. The order is
+     * shuffled after each round, so members are probed about equally often but at unpredictable times.
      */
     @Nullable
     NodeState nextInRound(Predicate<NodeState> wanted) {
@@ -150,10 +160,10 @@ final class MemberTable {
         return null;
     }
 
-    /** Up to {@code count} different members that {@code wanted} accepts, each as likely as the others. */
+    /** Returns up to {@code count} distinct members that {@code wanted} accepts, chosen uniformly at random. */
     List<NodeState> random(int count, Predicate<NodeState> wanted) {
         var chosen = new ArrayList<NodeState>(count);
-        // Where most are wanted, a few throws find them; what is rare is looked for everywhere.
+        // Random sampling succeeds quickly if most members match; otherwise fall back to a full scan.
         for (int i = 0; i < 4 * count + 8 && chosen.size() < count && size > 0; i++) {
             choose(states[random.nextInt(size)], wanted, chosen);
         }
@@ -172,7 +182,7 @@ final class MemberTable {
         }
     }
 
-    /** Forgets those that have been gone for longer than {@code keepNanos}. */
+    /** Purges members that died or left more than {@code keepNanos} ago. */
     void forgetGone(long nowNanos, long keepNanos) {
         if (!goneSince.isEmpty() && nowNanos - goneSince.values().iterator().next() > keepNanos) {
             removeGone(nowNanos, keepNanos);
@@ -214,7 +224,7 @@ final class MemberTable {
         snapshot = null;
     }
 
-    /** The members as users see them. Made when asked for, at most once for each change. */
+    /** Returns the members in their public form. The snapshot is built lazily, at most once per change. */
     Snapshot snapshot() {
         Snapshot ready = snapshot;
         return ready != null ? ready : makeSnapshot();
@@ -263,7 +273,7 @@ final class MemberTable {
         array[j] = value;
     }
 
-    /** Where the name is, or where it would be put. */
+    /** Returns the slot that holds {@code name}, or the empty slot where it would be inserted. */
     private int slot(String name) {
         int mask = slots.length - 1;
         int hash = name.hashCode() * 0x9E37_79B9;

@@ -8,35 +8,38 @@ import io.dunlin.gossip.wire.Message.Suspect;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SWIM's rules for what is heard of a member, as memberlist has them: an alive message needs a greater incarnation than the one known, an
- * accusation the same or a greater one, and of the same incarnation dead overrules suspect, which overrules alive. Whoever is accused itself
- * answers with a greater incarnation. Pure.
+ * SWIM's rules for merging an update about a member, as implemented by memberlist. An alive message needs a greater
+ * incarnation than the known one, and an accusation (suspect or dead) needs an equal or greater one. At equal
+ * incarnations, dead overrides suspect, which overrides alive. An accused member refutes the accusation with a greater
+ * incarnation. All methods are pure functions.
  */
 final class MergeRules {
     private MergeRules() {}
 
-    /** What is to be done. */
+    /** The action to take for an update. */
     enum Verdict {
-        /** Nothing: it is old, or known. */
+        /** Ignore the update, because it is stale or already known. */
         IGNORE,
-        /** The member is alive, with all that the message says of it. */
+        /** Mark the member as alive, with the details in the message. */
         ALIVE,
-        /** It is suspect from now on. */
+        /** Mark the member as suspect. */
         SUSPECT,
-        /** It is suspect already, and one more member says so. */
+        /** Record another confirmation of an existing suspicion. */
         CONFIRM,
-        /** It failed, or left if it says so itself. */
+        /** Mark the member as dead, or as left if it sent the message itself. */
         GONE,
-        /** It is this member that is spoken of, wrongly: to be answered. */
+        /** Refute the update, because it is a false statement about the local member. */
         REFUTE,
-        /** Another process has a live member's name. */
+        /** Report that another process is using the name of a live member. */
         CONFLICT
     }
 
     /**
-     * @param known what is known of the member
-     * @param self whether it is this one
-     * @param reclaimable whether it has been dead for long enough to be believed at another address
+     * Returns the action for an alive message.
+     *
+     * @param known the member's known state, or null if it is unknown
+     * @param self whether the message is about the local member
+     * @param reclaimable whether the member has been dead long enough for its name to be reused at another address
      */
     static Verdict alive(@Nullable NodeState known, Alive alive, boolean self, boolean reclaimable) {
         if (known == null) {
@@ -73,7 +76,7 @@ final class MergeRules {
         }
         return switch (known.state()) {
             case ALIVE, SUSPECT -> self ? Verdict.REFUTE : Verdict.GONE;
-            // A member that was held for dead says itself that it leaves: its name is free at once.
+            // A member that was declared dead announces that it is leaving, which frees its name immediately.
             case DEAD ->
                 !self && dead.from().equals(dead.node()) && dead.incarnation() > known.incarnation()
                         ? Verdict.GONE

@@ -6,12 +6,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Notices that two clusters become one: a member that has had others exchanges state with one that has others, too, and neither knows any of the other's. That
- * happens when an address moves from a machine of one cluster to a machine of the other. It cannot be prevented without a label or a key: halves of one cluster
- * that forgot each other look the same when they meet at a seed, and are to become one.
+ * Detects that two clusters are merging: a member that has had peers exchanges state with another that has peers, and
+ * their member lists are disjoint. This happens when an address moves from a machine in one cluster to a machine in the
+ * other. Only a label or a key can prevent it, because two partitions of one cluster that have forgotten each other
+ * look the same when they meet at a seed, and those must merge.
  */
 final class MergeWatch {
-    /** A cluster whose members start together comes together out of small ones. */
+    /**
+     * The period after startup in which merges are not reported. When many members start together, the cluster forms by
+     * merging small groups.
+     */
     private static final Duration FORMING = Duration.ofSeconds(10);
 
     private static final Duration QUIET = Duration.ofMinutes(1);
@@ -30,7 +34,7 @@ final class MergeWatch {
         this.quietUntil = clock.nanoTime() + FORMING.toNanos();
     }
 
-    /** Looks at all that a peer knows, before it is taken over. */
+    /** Inspects a peer's member list before it is merged. */
     void look(List<NodeState> told) {
         hasHadOthers |= table.size() > 1;
         boolean areStrangers =

@@ -8,19 +8,20 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Messages that are told a number of times each: those told least first, and of these the newest first. Bounded in number, where what was
- * told most gives way, as it is the best known; and in time, as after a storm of news there is no use in telling for minutes what
- * everybody found out meanwhile.
+ * A queue of messages that are each transmitted a limited number of times. Messages with the fewest transmissions go
+ * first, and among those the newest. When the queue is full, the most transmitted message is dropped, because it has
+ * spread the furthest. Messages also expire, so that a burst of updates is not retransmitted for minutes after every
+ * member has learned of it.
  */
 final class NewsQueue {
-    /** Nothing smaller is worth the search. */
+    /** The minimum free space in a packet, in bytes, for which the queue is searched. */
     private static final int LEAST_SPACE = 32;
 
-    /** Three times as long as telling takes where there is little news. */
+    /** The maximum age of a message: three times as long as all its transmissions take under light load. */
     static final Duration NEW = Duration.ofSeconds(3);
 
     private final int capacity;
-    /** By the number of times that they were told, newest first. */
+    /** The queued messages, indexed by transmission count, newest first. */
     private final List<Deque<News>> told = new ArrayList<>();
 
     private int size;
@@ -36,7 +37,7 @@ final class NewsQueue {
         return size == 0;
     }
 
-    /** Adds a message that was told {@code times} times already. */
+    /** Adds a message that has already been transmitted {@code times} times. */
     void add(byte[] message, int times, long nowNanos) {
         add(new News(message, times, nowNanos));
     }
@@ -57,11 +58,11 @@ final class NewsQueue {
     }
 
     /**
-     * Fills a packet.
+     * Fills a packet with queued messages.
      *
-     * @param overhead bytes that each message takes beyond its own
-     * @param limit a message that was told so often is done with
-     * @return bytes left of {@code space}
+     * @param overhead the framing bytes added to each message
+     * @param limit the number of transmissions after which a message is discarded
+     * @return the remaining part of {@code space}, in bytes
      */
     int take(int overhead, int space, int limit, long nowNanos, Consumer<byte[]> out) {
         while (told.size() > limit) {
@@ -84,7 +85,7 @@ final class NewsQueue {
                 }
             }
         }
-        // Only now, so that none is met twice.
+        // Requeue after the scan, so that no message is taken twice.
         for (News news : taken.reversed()) {
             if (news.times < limit) {
                 add(news);

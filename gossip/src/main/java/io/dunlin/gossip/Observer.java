@@ -4,39 +4,46 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Who is told what a {@link Protocol} sees, after its {@link Layer}. All methods are called on the protocol's thread. */
+/**
+ * Receives the events of a {@link Protocol}, after its {@link Layer} has. All methods are called on the protocol
+ * thread.
+ */
 interface Observer {
-    /** A member, this one among them, is there. */
+    /** Called when a member joins, including the local one. */
     default void joined(Member member) {}
 
-    /** Its address, metadata or versions changed. */
+    /** Called when a member's address, metadata or versions change. */
     default void updated(Member member) {}
 
-    /** It is suspected, by us or by others; {@link #gone} follows unless it says otherwise in time. */
+    /**
+     * Called when this member or another one suspects a member. {@link #gone} follows unless the suspicion is refuted
+     * in time.
+     */
     default void suspected(Member member) {}
 
-    /** It failed ({@link Member.State#DEAD}) or left ({@link Member.State#LEFT}). */
+    /** Called when a member fails ({@link Member.State#DEAD}) or leaves ({@link Member.State#LEFT}). */
     default void gone(Member member) {}
 
     /**
-     * Another cluster has become one with this one: neither knew a member of the other. At most once a minute.
+     * Called when a cluster with a disjoint member list has merged with this one, at most once a minute.
      *
-     * @param strangers its members, some at least
+     * @param strangers some of the other cluster's members
      */
     default void merged(List<Member> strangers) {}
 
     /**
-     * Of packets and streams only one kind gets through to a member.
+     * Called when a member is reachable only by UDP or only by TCP.
      *
-     * @param packets whether it is the packets that are lost
+     * @param packets true if UDP is blocked, false if TCP is blocked
      */
     default void halfOpen(InetSocketAddress member, boolean packets) {}
 
     /**
-     * Something was refused or dropped. Each is counted; this is called at most once a minute for each reason, so that it may be logged.
+     * Called when a message is rejected or dropped. Every drop is counted, but this method is called at most once a
+     * minute per reason, so it may log.
      *
-     * @param reason a {@link DropReason}, or a {@link io.dunlin.gossip.wire.Refused} where it is the bytes
-     * @param from who sent it, if that is known
+     * @param reason a {@link DropReason}, or a {@link io.dunlin.gossip.wire.Refused} for a decoding failure
+     * @param from the sender's address, or null if unknown
      */
     default void dropped(Enum<?> reason, String what, @Nullable InetSocketAddress from) {}
 }

@@ -14,15 +14,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one owner in one life of it, as of a version.
+ * The rows of one generation of one owner, as of a version.
  *
- * <p>An owner numbers its changes in all its tables from 1, so what is known of it is one number. Only what continues it is taken ({@link
- * #accepts}): so no row at or below {@link #version} is ever added, and nothing that arrives late brings a removed one back. A range tells
- * what the versions in it left behind as of a later one, so in the midst of several ranges the rows are those of no version; they are again
- * when the last has come ({@link #isSettled}).
+ * <p>An owner numbers its changes across all tables from 1, so a single version describes how much of them is known.
+ * Only ranges that continue that version are applied ({@link #accepts}). Hence no row at or below {@link #version} is
+ * ever added, and a late message cannot resurrect a removed row. A range contains only the entries that survived until
+ * a later version, so partway through a series of ranges the rows match no single version. They are consistent again
+ * when the last range has arrived ({@link #isSettled}).
  *
- * <p>Rows are found by key, and by version through a sorted list, which costs 4 bytes a row and a move of memory for each change (20 µs in
- * 100,000 rows); a tree or a log with holes would cost 60 or 12 bytes. Used on the protocol's thread.
+ * <p>Rows are indexed by key, and by version in a sorted list. The list costs 4 bytes per row and one memory move per
+ * change (20 µs for 100,000 rows); a tree would cost 60 bytes per row and a sparse log 12. Confined to the protocol
+ * thread.
  */
 final class OwnerRows {
     private final String owner;
@@ -39,7 +41,7 @@ final class OwnerRows {
     private long hash;
     private long bytes;
 
-    /** The rows of a table, which share its name. */
+    /** The rows of one table, which share a single copy of the table name. */
     private static final class Keyed {
         final String table;
         final Map<String, Row> rows = new HashMap<>(4);
@@ -49,7 +51,7 @@ final class OwnerRows {
         }
     }
 
-    /** Is told of each row that another takes the place of, or that is new or gone. */
+    /** Receives each row that is added, replaced or removed. */
     interface Changes {
         void changed(@Nullable Row before, @Nullable Row after);
     }
@@ -68,12 +70,15 @@ final class OwnerRows {
         return generation;
     }
 
-    /** Whether these are the rows as of {@link #version}, not a part of what has yet to follow. */
+    /**
+     * Returns whether the rows are a consistent state as of {@link #version}, rather than part of an incomplete
+     * transfer.
+     */
     boolean isSettled() {
         return version >= asOf;
     }
 
-    /** All changes up to it are known. */
+    /** Returns the version up to which all changes are known. */
     long version() {
         return version;
     }
@@ -82,7 +87,7 @@ final class OwnerRows {
         return byVersion.size();
     }
 
-    /** Of keys and values. */
+    /** Returns the total size of the keys and values, in bytes. */
     long bytes() {
         return bytes;
     }
@@ -91,7 +96,7 @@ final class OwnerRows {
         return tombstones == null ? 0 : tombstones.size();
     }
 
-    /** In the order of their versions; the list itself, which changes. */
+    /** Returns the rows in version order. The result is the internal list, not a copy. */
     List<Row> rows() {
         return byVersion;
     }
@@ -106,12 +111,12 @@ final class OwnerRows {
         return new OwnerDigest(owner, generation, version, isSettled() ? Math.max(hash & Long.MAX_VALUE, 1) : 0);
     }
 
-    /** What to ask for. */
+    /** Returns the request for the changes that follow the known version. */
     Want want() {
         return new Want(owner, generation, version, removalsKnown());
     }
 
-    /** The owner itself changes a row. */
+    /** Applies a change made by the owner itself. A null value removes the row. */
     void write(String table, String key, @Nullable Bytes value, long nowNanos, Changes changes) {
         put(new Entry(table, key, version + 1, value), nowNanos, changes);
         version++;
@@ -122,7 +127,7 @@ final class OwnerRows {
         return Math.max(version, removalsKnown);
     }
 
-    /** Whether it continues what is known, and misses no removal that is not known. */
+    /** Returns whether {@code range} continues the known version without skipping an unknown removal. */
     boolean accepts(RowRange range) {
         return range.generation() == generation
                 && range.from() <= version
@@ -130,7 +135,7 @@ final class OwnerRows {
                 && (version == 0 || range.horizon() <= removalsKnown());
     }
 
-    /** Takes what a peer told, which is to be {@linkplain #accepts acceptable}. */
+    /** Applies a range received from a peer. The range must be {@linkplain #accepts acceptable}. */
     void apply(RowRange range, long nowNanos, Changes changes) {
         for (Entry entry : range.entries()) {
             if (entry.version() > version) {
@@ -140,7 +145,7 @@ final class OwnerRows {
         if (range.from() < range.horizon()) {
             horizon = Math.max(horizon, Math.min(range.horizon(), range.to()));
         }
-        // Of rows up to version 0, of which there are none, all removals are known.
+        // Version 0 has no rows, so none of its removals can be missing.
         removalsKnown = Math.min(version == 0 ? Long.MAX_VALUE : removalsKnown(), range.asOf());
         version = range.to();
         asOf = Math.max(asOf, range.asOf());
@@ -191,7 +196,7 @@ final class OwnerRows {
         bytes -= bytes(row);
     }
 
-    /** Forgets removals that are too old or too many. */
+    /** Discards tombstones that exceed the age or count limit. */
     void prune(long nowNanos) {
         if (tombstones == null) {
             return;
@@ -203,11 +208,11 @@ final class OwnerRows {
     }
 
     /**
-     * What was asked for, as much as fits; all from the beginning if {@code want} is of another life, or has missed removals that are
-     * forgotten here.
+     * Returns as many of the requested changes as fit. The range starts at version 0 if {@code want} refers to an older
+     * generation, or has missed removals whose tombstones were discarded.
      *
-     * @param room bytes for the entries; one entry is taken in any case
-     * @return null if nothing is to be told: the other knows as much, or this one is in the midst of being told itself
+     * @param room the space for entries, in bytes; at least one entry is always included
+     * @return the range, or null if the requester is up to date or these rows are in the middle of a transfer
      */
     @Nullable
     RowRange range(Want want, int room) {
@@ -232,7 +237,7 @@ final class OwnerRows {
         return new RowRange(owner, generation, from, to, version, horizon, entries);
     }
 
-    /** Rows and tombstones in the order of their versions. */
+    /** Iterates over rows and tombstones in version order. */
     private final class Merged {
         private final Iterator<Tombstones.Tombstone> removals;
         private int at;
@@ -262,7 +267,7 @@ final class OwnerRows {
         }
     }
 
-    /** The place in {@link #byVersion} of the first row with a higher version. */
+    /** Returns the index in {@link #byVersion} of the first row with a version above {@code wanted}. */
     private int firstAfter(long wanted) {
         int low = 0;
         int high = byVersion.size();
@@ -284,7 +289,10 @@ final class OwnerRows {
         return (long) row.key().length() + row.value().length();
     }
 
-    /** Summed up, so that the order does not matter. Against accidents: who wants to, finds another row of the same hash. */
+    /**
+     * Returns the hash of a row. Row hashes are summed, so their order does not matter. The hash detects accidental
+     * divergence but is not collision-resistant.
+     */
     private static long hash(Row row) {
         long key = (long) row.table().hashCode() << 32 | row.key().hashCode() & 0xffff_ffffL;
         long content = (long) row.value().hashCode() << 32 ^ row.version();

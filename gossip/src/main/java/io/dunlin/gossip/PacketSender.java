@@ -13,11 +13,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes packets and sends them. What is left of a packet is filled with news, and then by the layer above. */
+/**
+ * Builds and sends packets. Free space in a packet is filled first with membership updates and then with messages of
+ * the application layer.
+ */
 final class PacketSender {
-    /** A packet carries a CRC from here on, if its receiver is known to understand it. */
+    /**
+     * The first protocol version that supports a packet CRC. A CRC is added only if the recipient is known to support
+     * it.
+     */
     private static final int CRC_PROTOCOL = 5;
-    /** The type in front of a user message. */
+    /** The length of the type byte that precedes a user message. */
     private static final int USER_HEADER = 1;
 
     private final Transport transport;
@@ -48,17 +54,20 @@ final class PacketSender {
         this.space = config.maxPacket() - codec.overhead() - PacketCodec.COMPOUND_HEADER;
     }
 
-    /** The longest data of a user message. */
+    /** Returns the maximum payload of a user message, in bytes. */
     int maxUserMessage() {
         return space - PacketCodec.COMPOUND_PART - USER_HEADER;
     }
 
-    /** Sends to a member, with news in what is left of the packet. */
+    /** Sends a message to a member, piggybacking pending updates. */
     void send(NodeState to, Message message) {
         send(to.name(), to.address(), understandsCrc(to), keys.of(to), message);
     }
 
-    /** Sends to a member that may not be there: each piece of news is sent a few times only, and none is wasted on it. */
+    /**
+     * Sends messages without piggybacked updates. Used for members that may be down, so that an update's few
+     * transmissions are not wasted.
+     */
     void sendAlone(NodeState to, Message... messages) {
         var parts = new ArrayList<byte[]>();
         for (Message message : messages) {
@@ -67,17 +76,20 @@ final class PacketSender {
         transport.send(to.address(), codec.encode(parts, understandsCrc(to), keys.of(to)));
     }
 
-    /** Sends to who is said to be a member of that name, and no news: an exchange of messages with one would use up what is to reach all. */
+    /**
+     * Sends a message to the named member at the given address without piggybacked updates. Otherwise a conversation
+     * with one member would use up transmissions meant for the whole cluster.
+     */
     void sendAlone(String name, InetSocketAddress to, Message message) {
         transport.send(to, codec.encode(List.of(MessageCodec.encode(message)), false, keys.of(name, to)));
     }
 
-    /** Answers, with news in what is left of the packet. */
+    /** Sends a response, piggybacking pending updates. */
     void answer(Sender to, Message message) {
         send(to.name(), to.address(), false, to.key(), message);
     }
 
-    /** Sends to who is said to be a member of that name, with news in what is left of the packet. */
+    /** Sends a message to the named member at the given address, piggybacking pending updates. */
     void send(String name, InetSocketAddress to, Message message) {
         send(name, to, false, keys.of(name, to), message);
     }
@@ -88,14 +100,14 @@ final class PacketSender {
         parts.add(MessageCodec.encode(message));
         int left = space - parts.getFirst().length - PacketCodec.COMPOUND_PART;
         if (left < 0) {
-            drops.count(DropReason.TOO_LONG, -left + " bytes too many", to);
+            drops.count(DropReason.TOO_LONG, -left + " bytes over the limit", to);
             return;
         }
         fill(name, parts, left);
         transport.send(to, codec.encode(parts, crc, key));
     }
 
-    /** Sends nothing but news; false if there is none. */
+    /** Sends a packet that contains only pending updates. Returns false if there are none. */
     boolean sendNews(NodeState to) {
         var parts = new ArrayList<byte[]>();
         fill(to.name(), parts, space);
@@ -105,7 +117,7 @@ final class PacketSender {
         return !parts.isEmpty();
     }
 
-    /** Whether a packet to that member may carry a CRC. */
+    /** Returns whether a member supports packets with a CRC. */
     private static boolean understandsCrc(NodeState member) {
         return member.versions().protocolMax() >= CRC_PROTOCOL;
     }

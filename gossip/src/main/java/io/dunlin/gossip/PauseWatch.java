@@ -3,12 +3,13 @@ package io.dunlin.gossip;
 import io.dunlin.gossip.transport.Clock;
 
 /**
- * Notices that this member itself stood still (a stopped process, a collector's pause, a sleeping laptop): a task that runs much later than
- * it was due. What seems to have been unanswered since then may lie unread in the socket's buffer, so whoever asks here gives it another
- * chance. Beyond Lifeguard, which must wait for missing answers to notice.
+ * Detects that the local process was paused (a stopped process, a garbage collection, a suspended laptop) by noticing
+ * that a task runs much later than scheduled. A response that appears to be missing may then be unread in the socket
+ * buffer, so callers allow more time for it. This extends Lifeguard, which detects a local problem only after responses
+ * have been missed.
  */
 final class PauseWatch {
-    /** Of the probe timeout: what a busy scheduler may be late without being called a pause. */
+    /** The divisor of the probe timeout that gives the scheduling delay tolerated before a pause is assumed. */
     private static final int TOLERANCE_SHARE = 5;
 
     private final Clock clock;
@@ -19,7 +20,10 @@ final class PauseWatch {
         this.toleranceNanos = enabled ? profile.probeTimeout().toNanos() / TOLERANCE_SHARE : Long.MAX_VALUE;
     }
 
-    /** Whether a task that runs now and was due at {@code dueNanos} is so late that this member must have stood still. */
+    /**
+     * Returns whether a task that was due at {@code dueNanos} is running so late that the process must have been
+     * paused.
+     */
     boolean stoodStill(long dueNanos) {
         return clock.nanoTime() - dueNanos > toleranceNanos;
     }

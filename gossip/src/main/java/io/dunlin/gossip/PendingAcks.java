@@ -4,9 +4,15 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Who waits for the answer to which ping. Sequence numbers are 32 bits, and begin anywhere so that they are no easy guess. */
+/**
+ * Tracks the pings that are awaiting an ack. Sequence numbers have 32 bits and start at a random value, so that they
+ * are hard to guess.
+ */
 final class PendingAcks {
-    /** Who waits longer than allowed takes itself out; this bounds what can be asked of us in that time. */
+    /**
+     * The maximum number of pending pings. Waiters remove themselves when they time out; this limit bounds the work
+     * that peers can request until then.
+     */
     static final int MAX_PENDING = 2048;
 
     private final Map<Long, Waiter> bySequence = new HashMap<>();
@@ -16,12 +22,12 @@ final class PendingAcks {
         this.last = random.nextInt();
     }
 
-    /** Is told of the answers. */
+    /** Receives the responses to a ping. */
     interface Waiter {
-        /** Comes once: nobody waits for that number any longer. */
+        /** Called at most once, when the ack arrives. The sequence number is already unregistered. */
         void ack();
 
-        /** Somebody who was asked to help says that there was no answer. May come again. */
+        /** Called when a member asked for an indirect ping reports that it got no ack. May be called more than once. */
         default void nack() {}
     }
 
@@ -29,7 +35,7 @@ final class PendingAcks {
         return bySequence.size() >= MAX_PENDING;
     }
 
-    /** Registers the waiter for a new sequence number. */
+    /** Registers a waiter and returns its new sequence number. */
     long expect(Waiter waiter) {
         long sequence = Integer.toUnsignedLong(++last);
         bySequence.put(sequence, waiter);
@@ -40,7 +46,7 @@ final class PendingAcks {
         bySequence.remove(sequence);
     }
 
-    /** False if nobody waits for it. */
+    /** Delivers an ack. Returns false if the sequence number is not pending. */
     boolean ack(long sequence) {
         Waiter waiter = bySequence.remove(sequence);
         if (waiter != null) {
@@ -49,7 +55,7 @@ final class PendingAcks {
         return waiter != null;
     }
 
-    /** False if nobody waits for it. */
+    /** Delivers a nack. Returns false if the sequence number is not pending. */
     boolean nack(long sequence) {
         Waiter waiter = bySequence.get(sequence);
         if (waiter != null) {

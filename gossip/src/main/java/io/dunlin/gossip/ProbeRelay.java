@@ -7,7 +7,10 @@ import io.dunlin.gossip.wire.Message.IndirectPing;
 import io.dunlin.gossip.wire.Message.Nack;
 import io.dunlin.gossip.wire.Message.Ping;
 
-/** Pings for others that got no answer themselves, under sequence numbers of its own, and tells them how it went. */
+/**
+ * Serves indirect ping requests: pings the target with a local sequence number, and reports the outcome to the
+ * requester.
+ */
 final class ProbeRelay {
     private final Clock clock;
     private final PendingAcks acks;
@@ -25,7 +28,10 @@ final class ProbeRelay {
         this.patienceNanos = patienceNanos(profile);
     }
 
-    /** The time for an answer. It ends before the asker's verdict, which comes a probe interval after its first ping. */
+    /**
+     * Returns how long to wait for the target's ack, in nanoseconds. The timeout expires before the requester's probe
+     * ends, which is one probe interval after its first ping.
+     */
     private static long patienceNanos(Profile profile) {
         long left = profile.probeInterval().minus(profile.probeTimeout()).toNanos();
         return Math.min(profile.probeTimeout().toNanos(), left * 4 / 5);

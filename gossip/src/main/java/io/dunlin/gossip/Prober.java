@@ -10,20 +10,18 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * SWIM's failure detector: one member after the other is probed.
- *
+ * SWIM's failure detector, which probes the members in turn. A probe has this timeline:
  * <pre>
- *   0                a ping; with it a suspect is told that it is suspected (Lifeguard's buddy)
- *   half of it       no ack: the ping is repeated, as it may have been lost
- *   probe timeout    no ack: some others are asked to ping it, and we try once more, and by stream, as packets alone may not get through
- *   probe interval   no ack from anybody: it is suspected
+ *   0                  ping the target; if it is suspect, tell it so (Lifeguard's buddy system)
+ *   probe timeout / 2  no ack: repeat the ping, in case it was lost
+ *   probe timeout      no ack: request indirect pings, ping again, and ping over TCP in case UDP is blocked
+ *   probe interval     no direct or indirect ack: mark the target as suspect
  * </pre>
- *
- * Who was asked to help and got no answer says so with a nack. A missing nack means that the fault is likely here: see {@link LocalHealth},
- * which stretches both times.
+ * A member that gets no ack to an indirect ping responds with a nack. A missing nack suggests a local fault and raises
+ * the {@link LocalHealth} score, which lengthens both the timeout and the interval.
  */
 final class Prober {
-    /** Members from this version on send nacks. */
+    /** The first protocol version that supports nacks. */
     private static final int NACK_PROTOCOL = 4;
 
     private final ProtocolConfig config;
@@ -65,7 +63,10 @@ final class Prober {
         this.ways = ways;
     }
 
-    /** Begins at a random moment of the first interval, so that a cluster that starts at once does not probe at once for ever. */
+    /**
+     * Starts probing at a random point in the first interval, so that members that start together do not probe in
+     * lockstep.
+     */
     void start() {
         clock.schedule(random.nextLong(profile.probeInterval().toNanos()), this::next);
     }
@@ -79,7 +80,7 @@ final class Prober {
         }
     }
 
-    /** One probe, from the ping to the verdict. */
+    /** A single probe, from the first ping to the result. */
     private final class Probe implements PendingAcks.Waiter {
         private final NodeState target;
         private final long sequence;
@@ -87,7 +88,7 @@ final class Prober {
         private boolean answered;
         private boolean isLate;
         private boolean cameByStream;
-        /** This member itself did not run when it should have: no verdict. */
+        /** Whether the local process was paused during the probe, which makes the result inconclusive. */
         private boolean interrupted;
 
         private int nacksExpected;
@@ -177,12 +178,13 @@ final class Prober {
         }
 
         /**
-         * Finds out how much of it was this member's own fault. memberlist's members wait a whole probe timeout before they say that there was no answer
-         * ({@code handleIndirectPing} in its net.go), which with its usual times is when the probe ends.
+         * Updates the local health score after a failed probe. This runs after a delay, because memberlist waits a full
+         * probe timeout before it sends a nack ({@code handleIndirectPing} in net.go), which with its default timing is
+         * just when the probe ends.
          */
         private void blame() {
             acks.forget(sequence);
-            // Without anybody to say whose fault it is, some of it may be here.
+            // If no nacks were expected, a local fault cannot be ruled out.
             health.worse(nacksExpected > 0 ? Math.max(0, nacksExpected - nacks) : 1);
         }
     }

@@ -3,24 +3,31 @@ package io.dunlin.gossip;
 import java.time.Duration;
 
 /**
- * How often a member asks and how long it waits. {@link #lan}, {@link #wan} and {@link #local} are memberlist's own presets, so that mixed
- * clusters agree on time; change single values with a reason.
+ * The intervals and timeouts of the gossip protocol. {@link #lan}, {@link #wan} and {@link #local} match memberlist's
+ * presets, so that mixed clusters use the same timing. Change individual values only with good reason.
  *
- * @param probeInterval one member is probed each interval, all of n within n intervals. A crash is first noticed after 1.58 intervals
- *     (e / (e − 1)) in the mean, however large the cluster. Must be longer than {@code probeTimeout}
- * @param probeTimeout how long a direct answer may take before others are asked to try; above the 99th percentile of the round trip
- * @param indirectChecks how many others are asked then: each helps against loss between two members alone
- * @param suspicionMult a suspect is declared dead after {@code suspicionMult · max(1, log10 n) · probeInterval} when others confirm the
- *     suspicion: longer forgives slower members, and detects later
- * @param suspicionMaxTimeoutMult without any confirmation it takes so many times longer: who alone sees a member down may itself be the one
- *     that is cut off
- * @param awarenessMax highest local health score + 1: one that misses answers slows its own probes down by up to this factor
- * @param gossipInterval news is sent to {@code gossipNodes} random members each interval
- * @param gossipNodes see {@code gossipInterval}
- * @param gossipToTheDead for how long a dead member is still gossiped to, so that it can learn that and say otherwise
- * @param pushPullInterval all state is exchanged with one random member each interval, times {@code ceil(log2 n − 5) + 1} above 32 members
- * @param streamTimeout for a call on a stream, all of it
- * @param retransmitMult news is sent {@code retransmitMult · ceil(log10(n + 1))} times by each member
+ * @param probeInterval the time between probes. One member is probed per interval, so n members take n intervals. A
+ *     crash is first detected after 1.58 intervals (e / (e − 1)) on average, regardless of cluster size. Must be longer
+ *     than {@code probeTimeout}
+ * @param probeTimeout the time to wait for a direct ack before requesting indirect pings; should exceed the 99th
+ *     percentile of the round-trip time
+ * @param indirectChecks the number of members asked for an indirect ping; each one guards against packet loss on the
+ *     direct path
+ * @param suspicionMult the multiplier of the suspicion timeout. A confirmed suspect is declared dead after
+ *     {@code suspicionMult · max(1, log10 n) · probeInterval}. A larger value tolerates slower members but delays
+ *     detection
+ * @param suspicionMaxTimeoutMult the factor by which the suspicion timeout is longer without confirmations, because a
+ *     lone accuser may itself be partitioned
+ * @param awarenessMax the highest local health score plus 1. A member that misses responses slows its probes by up to
+ *     this factor
+ * @param gossipInterval the time between gossip rounds, in which updates are sent to {@code gossipNodes} random members
+ * @param gossipNodes the number of members contacted in each gossip round
+ * @param gossipToTheDead how long a dead member still receives gossip, so that it can learn of its death and refute it
+ * @param pushPullInterval the time between full state exchanges with a random member, multiplied by {@code ceil(log2 n
+ *     − 5) + 1} above 32 members
+ * @param streamTimeout the timeout for a complete request and response on a stream
+ * @param retransmitMult the multiplier of the retransmit limit. Each member transmits an update {@code retransmitMult ·
+ *     ceil(log10(n + 1))} times
  */
 public record Profile(
         Duration probeInterval,
@@ -36,7 +43,7 @@ public record Profile(
         Duration streamTimeout,
         int retransmitMult) {
 
-    /** Members in one data centre: round trips of milliseconds, loss is rare. */
+    /** Returns the preset for one data center, where round trips take milliseconds and loss is rare. */
     public static Profile lan() {
         return new Profile(
                 Duration.ofSeconds(1),
@@ -53,7 +60,10 @@ public record Profile(
                 4);
     }
 
-    /** Members around the world: a round trip takes up to a second, and a false alarm costs more than a late one. */
+    /**
+     * Returns the preset for a wide-area network, where a round trip takes up to a second and a false positive costs
+     * more than late detection.
+     */
     public static Profile wan() {
         return new Profile(
                 Duration.ofSeconds(5),
@@ -70,7 +80,7 @@ public record Profile(
                 4);
     }
 
-    /** Members on one machine: the loopback loses nothing, and answers at once. */
+    /** Returns the preset for members on one machine, where loopback has no loss and negligible latency. */
     public static Profile local() {
         return new Profile(
                 Duration.ofSeconds(1),

@@ -32,16 +32,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a cluster: puts the parts of SWIM together, and hands each of them the messages that are for it.
- *
+ * One member of a cluster. Assembles the components of SWIM and dispatches each message to the right one:
  * <pre>
- *   what is said of members    Roster, by MergeRules; Suspicions; BroadcastQueue passes it on
- *   ping, ack, nack            Prober asks; ProbeRelay asks for others; PendingAcks knows who waits
- *   push/pull                  PushPuller; Rejoin finds lost members by it
- *   user messages              Layer
+ *   alive, suspect, dead    Roster applies MergeRules; Suspicions times out; BroadcastQueue relays
+ *   ping, ack, nack         Prober probes; ProbeRelay probes for others; PendingAcks matches responses
+ *   push/pull               PushPuller; Rejoin uses it to reconnect to lost members
+ *   user messages           Layer
  * </pre>
- *
- * Lives on the thread of its {@link Clock}: all methods are called there, but for those that say otherwise.
+ * Confined to the thread of its {@link Clock}, except for methods that are documented as thread-safe.
  */
 final class Protocol {
     private final ProtocolConfig config;
@@ -134,7 +132,7 @@ final class Protocol {
         return disagreements;
     }
 
-    /** Members' comings and goings are told to the layer, to {@link Rejoin} and to the observer. */
+    /** Dispatches membership events to {@link Rejoin}, the layer and the observer. */
     private final class Audience implements Observer {
         private final Layer layer;
         private final Observer observer;
@@ -171,10 +169,10 @@ final class Protocol {
     }
 
     /**
-     * Binds, and is a cluster of one from now on.
+     * Binds the transport and starts as a single-member cluster.
      *
-     * @return the address that others are told
-     * @throws IOException if it cannot be bound
+     * @return the advertised address
+     * @throws IOException if the transport cannot be bound
      */
     InetSocketAddress start() throws IOException {
         InetSocketAddress bound = transport.start(new Incoming());
@@ -196,12 +194,12 @@ final class Protocol {
         return asked.getPort() == 0 ? new InetSocketAddress(asked.getAddress(), bound.getPort()) : asked;
     }
 
-    /** How a join ended: how many of the seeds answered, and why the others did not. */
+    /** The result of a join: the number of seeds that responded, and an error for each one that did not. */
     record JoinResult(int answered, List<String> errors) {}
 
     /**
-     * Exchanges state with each of {@code seeds}, and remembers them in place of earlier ones: those that are no live members are tried again
-     * for ever. An unresolved address is the transport's to resolve.
+     * Exchanges state with each of {@code seeds} and replaces the previous seeds with them. Seeds that are not live
+     * members are retried indefinitely. The transport resolves unresolved addresses.
      */
     void join(List<InetSocketAddress> seeds, Consumer<JoinResult> done) {
         rejoin.seeds(seeds);
@@ -224,7 +222,10 @@ final class Protocol {
         }
     }
 
-    /** Tells all that it leaves; {@code done} runs once that was told often enough, or after {@code timeout}. {@link #stop} is to follow. */
+    /**
+     * Announces that this member is leaving. {@code done} runs when the announcement reaches its retransmit limit, or
+     * after {@code timeout}. Call {@link #stop} afterwards.
+     */
     void leave(Duration timeout, Runnable done) {
         var told = new Runnable() {
             private boolean ran;
@@ -245,57 +246,57 @@ final class Protocol {
         }
     }
 
-    /** Tells all of new metadata, which leaves room for what is said of keys where there are some. */
+    /** Announces new metadata. If encryption is enabled, the metadata must leave space for the key announcement. */
     void updateMeta(Bytes meta) {
         this.meta = meta;
         roster.updateMeta(keys == null ? meta : keys.announce(meta));
     }
 
-    /** Tells all which keys it has now. */
+    /** Announces the fingerprints of the current keys. */
     void announceKeys() {
         updateMeta(meta);
     }
 
-    /** Falls silent, and closes the transport. */
+    /** Stops all protocol activity and closes the transport. */
     void stop() {
         stopped = true;
         transport.close();
     }
 
-    /** All members that are known, this one among them, in no order; an immutable snapshot. From any thread. */
+    /** Returns an immutable, unordered snapshot of all known members, including the local one. Thread-safe. */
     List<Member> members() {
         return table.snapshot().all();
     }
 
     /**
-     * How much was refused or dropped, by the name of the {@link DropReason} or {@link Refused}; without zeros. From any
-     * thread.
+     * Returns the nonzero drop counters, keyed by the name of the {@link DropReason} or {@link Refused} constant.
+     * Thread-safe.
      */
     Map<String, Long> drops() {
         return drops.snapshot();
     }
 
-    /** The local health score: 0 is best, the profile's awarenessMax − 1 worst. From any thread. */
+    /** Returns the local health score, from 0 (best) to the profile's awarenessMax − 1 (worst). Thread-safe. */
     int health() {
         return health.score();
     }
 
-    /** Through which user messages are sent; the same that the layer got. */
+    /** Returns the interface for sending user messages. The layer receives the same instance. */
     Layer.Membership membership() {
         return membership;
     }
 
-    /** What is known of each member; simulations begin with clusters that are formed. */
+    /** Returns the member table, so that simulations can start with a cluster that is already formed. */
     MemberTable table() {
         return table;
     }
 
-    /** Who is looked for; simulations look whether it is bounded. */
+    /** Returns the rejoin component, so that simulations can check that its state is bounded. */
     Rejoin rejoin() {
         return rejoin;
     }
 
-    // ---- what arrives
+    // ---- incoming messages
 
     private final class Incoming implements Transport.Receiver {
         @Override

@@ -13,21 +13,23 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Protocol} is told when it is built.
+ * The configuration of a {@link Protocol}.
  *
- * @param name this member's, unique in the cluster, 1 to {@value MessageCodec#MAX_NAME} bytes of UTF-8
- * @param advertise where others are told to reach it; null for where it is bound, and port 0 for the port that is bound
- * @param meta what it says of itself, up to {@value Message#MAX_META} bytes
- * @param profile how often it asks and how long it waits
- * @param versions what it speaks; see {@link #SPOKEN}
- * @param maxPacket the largest packet it sends, in bytes, labels and encryption included: below the path's MTU, as a lost fragment loses
- *     them all
- * @param reclaimAfter for how long a name must have been dead before it is believed at another address with any incarnation. A name that left is believed
- *     at once, and one with a greater incarnation as soon as nobody answers at the old address ({@link Disagreements})
- * @param lifeguard false for plain SWIM: no nacks, no buddy, no repeated pings, no eye on its own pauses. For comparison alone
- * @param interner maps what is known of a member to an equal object that may be shared; thousands of members that live in one JVM know the
- *     same of each other
- * @param maxHeap the most memory that the process may have, in bytes: the number of members that are listed follows it
+ * @param name the member's name, unique in the cluster: 1 to {@value MessageCodec#MAX_NAME} bytes of UTF-8
+ * @param advertise the advertised address, or null for the bound address; port 0 means the bound port
+ * @param meta the member's metadata, up to {@value Message#MAX_META} bytes
+ * @param profile the intervals and timeouts
+ * @param versions the supported and current protocol versions; see {@link #SPOKEN}
+ * @param maxPacket the maximum size of an outgoing packet in bytes, including label and encryption overhead. Should be
+ *     below the path MTU, because losing one fragment loses the whole packet
+ * @param reclaimAfter how long a member must have been dead before its name is accepted at another address with any
+ *     incarnation. The name of a member that left is accepted immediately, and a greater incarnation is accepted once
+ *     the old address fails to respond ({@link Disagreements})
+ * @param lifeguard false for plain SWIM, without nacks, the buddy system, repeated pings and pause detection; intended
+ *     only for comparisons
+ * @param interner maps a member state to an equal, shareable instance, which saves memory when thousands of members run
+ *     in one JVM
+ * @param maxHeap the maximum heap size of the process in bytes, which limits the size of the member table
  */
 record ProtocolConfig(
         String name,
@@ -40,28 +42,31 @@ record ProtocolConfig(
         boolean lifeguard,
         UnaryOperator<NodeState> interner,
         long maxHeap) {
-    /** memberlist's versions 1 to 5 are understood, 2 is spoken, as by memberlist itself; of what rides on it any version will do. */
+    /**
+     * The default versions. As in memberlist, protocol versions 1 to 5 are accepted and version 2 is sent. Any delegate
+     * version is accepted.
+     */
     static final Versions SPOKEN = new Versions(1, 5, 2, 0, DelegateVersions.ANY_AND_TABLES, 0);
 
-    /** memberlist's own: fits an Ethernet frame with room for a tunnel's headers. */
+    /** memberlist's default packet size, which fits in an Ethernet frame with space for tunnel headers. */
     static final int MAX_PACKET = 1400;
 
-    /** Packets below it could not carry the longest message. */
+    /** The smallest allowed {@code maxPacket}. A smaller packet could not carry the longest message. */
     private static final int MIN_MAX_PACKET = 1200;
 
     ProtocolConfig {
         int length = name.getBytes(UTF_8).length;
         if (length == 0 || length > MessageCodec.MAX_NAME) {
             throw new IllegalArgumentException(
-                    "name of " + length + " bytes: 1 to " + MessageCodec.MAX_NAME + " are allowed");
+                    "invalid name of " + length + " bytes: expected 1 to " + MessageCodec.MAX_NAME);
         }
         if (meta.length() > Message.MAX_META) {
             throw new IllegalArgumentException(
-                    "metadata of " + meta.length() + " bytes: at most " + Message.MAX_META + " are allowed");
+                    "metadata of " + meta.length() + " bytes is too long: the maximum is " + Message.MAX_META);
         }
         if (maxPacket < MIN_MAX_PACKET || maxPacket > 65_507) {
             throw new IllegalArgumentException(
-                    "packets of " + maxPacket + " bytes: " + MIN_MAX_PACKET + " to 65507 are allowed");
+                    "invalid packet size of " + maxPacket + " bytes: expected " + MIN_MAX_PACKET + " to 65507");
         }
         if (versions.protocol() < versions.protocolMin() || versions.protocol() > versions.protocolMax()) {
             throw new IllegalArgumentException("protocol version " + versions.protocol() + " is outside "
@@ -69,7 +74,7 @@ record ProtocolConfig(
         }
     }
 
-    /** A member with the usual values. */
+    /** Returns a configuration with default values. */
     static ProtocolConfig of(String name, Profile profile) {
         return new ProtocolConfig(
                 name,
@@ -84,7 +89,7 @@ record ProtocolConfig(
                 Long.MAX_VALUE);
     }
 
-    /** What follows from a {@link GossipConfig}. */
+    /** Returns the configuration derived from a {@link GossipConfig}. */
     static ProtocolConfig of(GossipConfig config, @Nullable InetSocketAddress advertise, long maxHeap) {
         ProtocolConfig usual = of(config.name(), config.profile());
         int delegates = config.tables() == null ? DelegateVersions.ANY : DelegateVersions.ANY_AND_TABLES;

@@ -19,25 +19,38 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges all state with one member at a time, which repairs whatever gossip missed: now and then with a random one, to join, and in an
- * epidemic when there is much news. Gossip carries a few dozen pieces per second and member; after the heal of a partition between hundreds
- * there would be minutes of it. So who learned more than that goes on to exchange all state with random members, at once and one after the
- * other, until two in a row had next to nothing left to tell each other. That doubles the number of those who know each time, on memberlist's wire.
+ * Exchanges the full state with one member at a time (push/pull), which repairs anything that gossip missed. Exchanges
+ * happen periodically with a random member, on a join, and in an epidemic after a burst of updates. Gossip carries only
+ * a few dozen updates per second and member, so it would take minutes to heal a partition between hundreds of members.
+ * A member that has learned more than gossip can carry therefore starts back-to-back exchanges with random members,
+ * until two in a row transfer almost nothing. Each round doubles the number of informed members, and the wire format
+ * remains memberlist's.
  */
 final class PushPuller {
-    /** From here on the interval grows with the cluster, so that the load of a member does not. */
+    /** The cluster size above which the interval grows with the cluster, to keep the load per member constant. */
     private static final int SCALE_FROM = 32;
-    /** News that is much, at the least, and the share of the cluster that is: what gossip carries within seconds is left to it. */
+    /**
+     * The minimum number of updates that starts an epidemic. In a large cluster the threshold is the cluster size
+     * divided by {@link #BULK_SHARE}. Gossip carries smaller bursts within seconds.
+     */
     private static final int BULK = 32;
 
     private static final int BULK_SHARE = 32;
-    /** Gossip intervals within which it must come: what comes more slowly gossip can carry. */
+    /**
+     * The number of gossip intervals over which updates are counted. Gossip can keep up with updates that arrive more
+     * slowly.
+     */
     private static final int WINDOW = 10;
-    /** Less news than that is little: there is always some on its way. */
+    /**
+     * An exchange that transfers fewer updates than this counts as idle, because a few updates are always in flight.
+     */
     private static final int LITTLE = 4;
-    /** After so many exchanges in a row with little news an epidemic is over. */
+    /** The number of consecutive idle exchanges that ends an epidemic. */
     private static final int IDLE_EXCHANGES = 2;
-    /** And after so many in any case, twice what a cluster of 10,000 needs: what peers will not believe of us stays news for ever. */
+    /**
+     * The maximum number of exchanges in an epidemic, twice what a cluster of 10,000 needs. Without a limit, updates
+     * that peers reject would keep it running forever.
+     */
     private static final int MOST_EXCHANGES = 32;
 
     private final Profile profile;
@@ -53,7 +66,7 @@ final class PushPuller {
     private final MergeWatch merges;
     private final HalfOpenWatch ways;
 
-    /** What was learned up to here is known to have been told, or was little. */
+    /** The change count up to which updates have been spread, or were too few to start an epidemic. */
     private long changesTold;
 
     private int watched;
@@ -87,7 +100,7 @@ final class PushPuller {
         this.ways = ways;
     }
 
-    /** How an exchange ended: how many pieces of news went either way, or why it failed. */
+    /** The result of an exchange: the number of updates transferred in both directions, or the error. */
     record Exchange(int news, @Nullable String error) {}
 
     void start() {
@@ -106,7 +119,7 @@ final class PushPuller {
         return profile.pushPullInterval().toNanos() * times;
     }
 
-    // ---- the epidemic
+    // ---- epidemic mode
 
     private void watch() {
         clock.schedule(profile.gossipInterval().toNanos(), this::watch);
@@ -137,19 +150,22 @@ final class PushPuller {
         return Math.max(BULK, table.live() / BULK_SHARE);
     }
 
-    // ---- one exchange
+    // ---- a single exchange
 
     private void withRandomMember(Consumer<Exchange> done) {
         List<NodeState> partner =
                 table.random(1, state -> state.state() == State.ALIVE && !roster.isSelf(state.name()));
         if (partner.isEmpty()) {
-            done.accept(new Exchange(0, "nobody else is alive"));
+            done.accept(new Exchange(0, "no other member is alive"));
         } else {
             exchange(partner.getFirst().address(), partner, keys.of(partner.getFirst()), false, done);
         }
     }
 
-    /** Exchanges state with whoever is at {@code address}, who has nothing but the ring's primary key, perhaps. */
+    /**
+     * Exchanges state with the peer at {@code address}. Uses the ring's primary key, which may be the only key that the
+     * peer has.
+     */
     void join(InetSocketAddress address, Consumer<Exchange> done) {
         exchange(address, List.of(), null, true, done);
     }
@@ -174,7 +190,7 @@ final class PushPuller {
                     Exchange exchange = switch (result) {
                         case Transport.CallResult.Reply reply -> reply(reply.message(), join, address);
                         case Transport.CallResult.Failed failed -> new Exchange(0, failed.why());
-                        case Transport.CallResult.Sent sent -> new Exchange(0, "no answer");
+                        case Transport.CallResult.Sent sent -> new Exchange(0, "no response");
                     };
                     done.accept(exchange);
                 });
@@ -197,7 +213,7 @@ final class PushPuller {
         return switch (message) {
             case PushPull state -> {
                 if (roster.speakWith(state.nodes()) && join) {
-                    join(from, _ -> {}); // which did not understand us the first time
+                    join(from, _ -> {}); // retry: the peer rejected our previous delegate version
                 }
                 yield merge(state, join, from);
             }
@@ -207,12 +223,12 @@ final class PushPuller {
             }
             default -> {
                 drops.count(DropReason.UNEXPECTED_MESSAGE, message.getClass().getSimpleName(), from);
-                yield new Exchange(0, "answered with something else");
+                yield new Exchange(0, "unexpected message type in the response");
             }
         };
     }
 
-    /** Answers a peer that began an exchange, with what was known before. */
+    /** Responds to an exchange started by a peer. The response contains the local state from before the merge. */
     byte[] answer(PushPull state, Sender from) {
         roster.speakWith(state.nodes());
         byte[] reply = streams.encodeReply(localState(state.join(), callers(state, from)), from.key());
@@ -220,7 +236,7 @@ final class PushPuller {
         return reply;
     }
 
-    /** Those of its list that are reached where the call came from. */
+    /** Returns the alive members in the peer's list whose IP address is the source of the request. */
     private static List<NodeState> callers(PushPull state, Sender from) {
         InetAddress host = from.address().getAddress();
         return state.nodes().stream()
@@ -229,7 +245,11 @@ final class PushPuller {
                 .toList();
     }
 
-    /** @param peer where the peer is reached by gossip, if that is known */
+    /**
+     * Merges a peer's state into the local one.
+     *
+     * @param peer the peer's gossip address, or null if unknown
+     */
     private Exchange merge(PushPull state, boolean join, @Nullable InetSocketAddress peer) {
         String mismatch = VersionRanges.mismatch(table.states(), state.nodes());
         if (mismatch != null) {

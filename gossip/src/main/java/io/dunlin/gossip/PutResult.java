@@ -1,10 +1,13 @@
 package io.dunlin.gossip;
 
-/** How a {@link Table#put} ended. */
+/** The result of {@link Table#put}. */
 public sealed interface PutResult {
-    /** It is in the table, and on its way to the others. If the value was there before, this is the row of then. */
+    /** The row is in the table and is being replicated. If the value was unchanged, {@code row} is the existing row. */
     record Accepted(Row row) implements PutResult {}
 
-    /** There is no room by {@link TableLimits}; nothing changed. {@code why} holds both values. */
+    /**
+     * The write would exceed the {@link TableLimits}, and nothing changed. {@code why} states the current usage and the
+     * limit.
+     */
     record Refused(String why) implements PutResult {}
 }

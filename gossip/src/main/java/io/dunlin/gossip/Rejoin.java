@@ -10,22 +10,23 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Finds the others again after a partition: now and then one of the members that failed is asked to exchange state, and one of the seeds that
- * are no live members. Failed members are remembered for three days; the seeds are tried for ever, so halves of a cluster that have forgotten
- * each other meet there.
+ * Reconnects the cluster after a partition. Periodically attempts a state exchange with one failed member, and with one
+ * seed that is not a live member. Failed members are remembered for three days. Seeds are retried indefinitely, so
+ * partitions that have forgotten each other meet again at a seed.
  *
- * <p>It costs a cluster little, however large it is: each member leaves most of its turns to the others, so that all together try a few
- * times in an interval. After a partition, when as many are missing as are left, everybody tries in each of its turns.
+ * <p>The cost is low at any cluster size: each member skips most rounds at random, so the cluster as a whole makes only
+ * a few attempts per interval. After a partition in which at least half of the members are missing, every member tries
+ * in every round.
  */
 final class Rejoin implements Observer {
-    /** How many failed members are remembered; the one that failed first is forgotten for another. */
+    /** The maximum number of remembered failed members. On overflow, the earliest failure is evicted. */
     static final int MAX_REMEMBERED = 1 << 14;
 
     static final Duration REMEMBERED_FOR = Duration.ofDays(3);
 
-    /** Attempts of all members together in an interval, at the least. */
+    /** The minimum number of attempts per interval, summed over all members. */
     private static final int ATTEMPTS = 8;
-    /** Turns in a push/pull interval. */
+    /** The number of rounds per push/pull interval. */
     private static final int TURNS = 3;
 
     private final Profile profile;
@@ -50,7 +51,7 @@ final class Rejoin implements Observer {
         clock.schedule(random.nextLong(intervalNanos()), this::turn);
     }
 
-    /** Who is tried from now on, in place of earlier ones. */
+    /** Replaces the seeds to retry. */
     void seeds(List<InetSocketAddress> addresses) {
         seeds = addresses.stream().distinct().toList();
     }

@@ -7,19 +7,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one member knows of another's rows, from life to life: the rows, and what cannot be joined to them yet. News that comes before what
- * it continues waits for it. Rows that have to be told from the beginning, of a new life or after removals that were missed, gather beside
- * the old ones and take their place when all are there, so that what did not change is not seen to go and come back.
+ * The local copy of one owner's rows across its generations, together with updates that cannot be applied yet. An
+ * update that arrives out of order is buffered until its predecessor arrives. When all rows must be transferred again,
+ * for a new generation or after missed removals, they are staged next to the old rows and swapped in when complete.
+ * Unchanged rows therefore do not disappear and reappear.
  */
 final class Replica {
-    /** News that waits. What comes beyond has to be fetched. */
+    /** The maximum number of buffered out-of-order updates. Further updates are dropped and must be fetched. */
     static final int MAX_AHEAD = 64;
 
     private final TableLimits limits;
     private OwnerRows rows;
-    /** To take the place of {@link #rows}. */
+    /** The staged rows that will replace {@link #rows}, or null if no full transfer is in progress. */
     private @Nullable OwnerRows next;
-    /** By where it begins; null for none. */
+    /** The buffered out-of-order ranges, keyed by start version, or null if there are none. */
     private @Nullable TreeMap<Long, RowRange> ahead;
 
     Replica(OwnerRows rows, TableLimits limits) {
@@ -27,7 +28,7 @@ final class Replica {
         this.limits = limits;
     }
 
-    /** What is to be seen. */
+    /** Returns the visible rows. */
     OwnerRows rows() {
         return rows;
     }
@@ -36,19 +37,19 @@ final class Replica {
         return rows.digest();
     }
 
-    /** What to ask for. */
+    /** Returns the request for the next missing changes. */
     Want want() {
         return next != null ? next.want() : rows.want();
     }
 
-    /** Whether there is more to know than this, which was said to be. */
+    /** Returns whether this replica is behind the given generation and version, or a full transfer is in progress. */
     boolean lacks(long generation, long version) {
         return next != null
                 || rows.generation() < generation
                 || (rows.generation() == generation && rows.version() < version);
     }
 
-    /** Rows that are kept, those that wait to be seen among them. */
+    /** Returns the number of stored rows, including staged ones. */
     int size() {
         return rows.size() + (next == null ? 0 : next.size());
     }
@@ -57,12 +58,12 @@ final class Replica {
         return rows.bytes() + (next == null ? 0 : next.bytes());
     }
 
-    /** Has all rows told anew. */
+    /** Starts a full transfer of the owner's rows. */
     void refetch() {
         next = new OwnerRows(rows.owner(), rows.generation(), limits);
     }
 
-    /** Which of both would take it; null: neither. */
+    /** Returns the visible or staged rows that would accept {@code range}, or null if neither would. */
     @Nullable
     OwnerRows taker(RowRange range) {
         if (rows.accepts(range)) {
@@ -72,10 +73,10 @@ final class Replica {
     }
 
     /**
-     * Takes what a peer told.
+     * Applies a range received from a peer.
      *
-     * @param reset it begins at 0 although it was asked for since a later version
-     * @return whether it told anything new
+     * @param reset whether the range starts at version 0 although a later version was requested
+     * @return whether the range contained anything new
      */
     boolean apply(RowRange range, boolean reset, long nowNanos, OwnerRows.Changes changes) {
         OwnerRows latest = next != null ? next : rows;
@@ -96,7 +97,7 @@ final class Replica {
         return true;
     }
 
-    /** Lets the rows that were gathered take the place of the others. */
+    /** Replaces the visible rows with the staged rows if those are complete. Returns whether it did. */
     private boolean replaceIfComplete(long nowNanos, OwnerRows.Changes changes) {
         OwnerRows gathered = next;
         if (gathered == null || !gathered.isSettled()) {

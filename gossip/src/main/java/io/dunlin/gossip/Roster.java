@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is in the cluster as far as this member knows, and what it says of itself. What is heard, by gossip or by push/pull, comes in here; what
- * {@link MergeRules} make of it is applied, passed on and told to the observer.
+ * The local view of cluster membership, and the source of this member's announcements about itself. Every update from
+ * gossip or push/pull enters here. The result of {@link MergeRules} is applied, relayed, and reported to the observer.
  */
 final class Roster {
     private final ProtocolConfig config;
@@ -56,7 +56,7 @@ final class Roster {
         this.disagreements = disagreements;
     }
 
-    /** Begins as a cluster of one that is reached at {@code address}. */
+    /** Starts as a single-member cluster with the advertised address {@code address}. */
     void begin(InetSocketAddress address) {
         source = new Source(address, config.name());
         incarnation = Incarnations.atStart(clock.currentTimeMillis());
@@ -72,22 +72,25 @@ final class Roster {
         return name.equals(config.name());
     }
 
-    /** This member as its pings tell of it, so that answers find their way. */
+    /** Returns the name and address that this member puts in its pings, so that acks can be routed back. */
     Source source() {
         return source;
     }
 
-    /** How many times a member came, went, changed what it says of itself, or denied that it is dead. */
+    /**
+     * Returns the number of membership changes so far: joins, departures, metadata or version changes, and refuted
+     * suspicions.
+     */
     long changes() {
         return changes;
     }
 
-    /** How many times each piece of news is sent. */
+    /** Returns how many times each update is transmitted. */
     int retransmitLimit() {
         return (int) (config.profile().retransmitMult() * Math.ceil(StrictMath.log10(table.live() + 1)));
     }
 
-    // ---- what is heard
+    // ---- incoming updates
 
     void alive(Alive alive, @Nullable InetSocketAddress from) {
         alive(alive, from, false);
@@ -121,7 +124,7 @@ final class Roster {
         }
     }
 
-    /** Nobody answers where the member was. */
+    /** Accepts a member's new address after its old address failed to respond. */
     private void moved(Alive alive) {
         NodeState known = table.get(alive.node());
         if (known == null || known.incarnation() >= alive.incarnation()) {
@@ -187,7 +190,10 @@ final class Roster {
         }
     }
 
-    /** What a push/pull tells of a member. A dead one is suspected only: it may have told others of us by now that it lives. */
+    /**
+     * Merges one member's state from a push/pull exchange. A member reported as dead is only suspected, because it may
+     * have refuted that in the meantime.
+     */
     void merge(NodeState remote, @Nullable InetSocketAddress from) {
         NodeState known = table.get(remote.name());
         if (known != null && isNoNews(remote, known)) {
@@ -208,7 +214,10 @@ final class Roster {
         }
     }
 
-    /** What nearly all of a push/pull is; {@link MergeRules} would ignore it, at some cost. */
+    /**
+     * Returns whether the remote state is already known. This is a fast path for most entries of a push/pull, which
+     * {@link MergeRules} would ignore at greater cost.
+     */
     private boolean isNoNews(NodeState remote, NodeState known) {
         return remote.state() == State.ALIVE
                 && remote.incarnation() <= known.incarnation()
@@ -216,24 +225,27 @@ final class Roster {
                 && !isSelf(remote.name());
     }
 
-    // ---- what this member says
+    // ---- local announcements
 
-    /** Says what a probe of this member's own found out. */
+    /** Marks a member as suspect after a local probe failed. */
     void accuse(NodeState member) {
         suspect(new Suspect(member.incarnation(), member.name(), config.name()), null);
     }
 
-    /** Who leaves says nothing more. */
+    /** Announces new metadata. Has no effect while this member is leaving. */
     void updateMeta(Bytes meta) {
         say(meta, self().versions());
     }
 
-    /** The delegate version that this member speaks now. */
+    /** Returns the delegate version that this member currently uses. */
     int delegateVersion() {
         return self().versions().delegate();
     }
 
-    /** Speaks a delegate version that these members understand too, if there is one; whether it is another than before. */
+    /**
+     * Switches to a delegate version that the given members also support, if there is one. Returns whether the version
+     * changed.
+     */
     boolean speakWith(List<NodeState> members) {
         Versions versions = self().versions();
         int spoken = versions.delegate();
@@ -269,7 +281,7 @@ final class Roster {
         return leaving;
     }
 
-    /** Says that it leaves; {@code told} runs once that was sent often enough. */
+    /** Announces that this member is leaving. {@code told} runs when the announcement reaches its retransmit limit. */
     void leave(Runnable told) {
         leaving = true;
         NodeState state = with(self(), incarnation, State.LEFT);
@@ -279,7 +291,7 @@ final class Roster {
         observer.gone(MemberTable.member(state));
     }
 
-    /** Somebody is wrong about this member: it overrules them, and trusts itself a little less. */
+    /** Refutes a false update about this member with a greater incarnation, and raises the local health score. */
     private void refute(long said) {
         health.worse(1);
         incarnation = Incarnations.after(Math.max(incarnation, said));
@@ -300,7 +312,7 @@ final class Roster {
         }
     }
 
-    // ---- what is believed
+    // ---- validation
 
     private boolean acceptable(Alive alive, @Nullable NodeState known, @Nullable InetSocketAddress from) {
         long before = known == null ? 0 : known.incarnation();
@@ -311,9 +323,9 @@ final class Roster {
         } else if (!isReachable(alive.address())) {
             drops.count(DropReason.ADDRESS, alive.node() + " at " + alive.address(), from);
         } else if (!isSpoken(alive.versions())) {
-            drops.count(DropReason.VERSIONS, alive.node() + " speaks " + alive.versions(), from);
+            drops.count(DropReason.VERSIONS, alive.node() + " has versions " + alive.versions(), from);
         } else if (!Incarnations.plausibleAlive(alive.incarnation(), before, clock.currentTimeMillis())) {
-            drops.count(DropReason.INCARNATION, alive.node() + " alive with " + alive.incarnation(), from);
+            drops.count(DropReason.INCARNATION, alive.node() + " alive with incarnation " + alive.incarnation(), from);
         } else {
             return true;
         }
@@ -326,7 +338,7 @@ final class Roster {
             return false;
         }
         if (!Incarnations.plausibleAccusation(accused, known.incarnation(), clock.currentTimeMillis())) {
-            drops.count(DropReason.INCARNATION, name + " accused with " + accused, from);
+            drops.count(DropReason.INCARNATION, name + " accused with incarnation " + accused, from);
             return false;
         }
         return true;
@@ -350,19 +362,19 @@ final class Roster {
                         > config.reclaimAfter().toNanos();
     }
 
-    // ---- what changes
+    // ---- state changes
 
     private NodeState self() {
         NodeState self = table.get(config.name());
         if (self == null) {
-            throw new IllegalStateException("not begun");
+            throw new IllegalStateException("the roster has not been started");
         }
         return self;
     }
 
     private static NodeState with(@Nullable NodeState known, long incarnation, State state) {
         if (known == null) {
-            throw new IllegalStateException("nothing is said of a member that is unknown");
+            throw new IllegalStateException("cannot change the state of an unknown member");
         }
         return new NodeState(known.name(), known.address(), known.meta(), incarnation, state, known.versions());
     }
@@ -388,7 +400,7 @@ final class Roster {
             changes++;
         }
         Member member = MemberTable.member(now);
-        if (isNew && !MemberTable.member(before).equals(member)) { // another key is nobody's business
+        if (isNew && !MemberTable.member(before).equals(member)) { // a change of keys is not reported to observers
             observer.updated(member);
         }
     }

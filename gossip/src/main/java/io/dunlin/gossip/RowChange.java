@@ -1,24 +1,27 @@
 package io.dunlin.gossip;
 
-/** What happened to a row of a table. */
+/** A change to a row of a table. */
 public sealed interface RowChange {
-    /** The row as it is now; of one that was removed, as it was last. */
+    /** Returns the row after the change, or its last state if it was removed. */
     Row row();
 
     record Added(Row row) implements RowChange {}
 
-    /** Its owner gave it another value, or gave it anew in another life. {@code before} and {@code row} have the same key and owner. */
+    /**
+     * The owner changed the row's value, or rewrote the row in a new generation. {@code before} and {@code row} have
+     * the same key and owner.
+     */
     record Updated(Row before, Row row) implements RowChange {}
 
     record Removed(Row row, Cause cause) implements RowChange {}
 
-    /** Why a row is no longer to be seen. */
+    /** The reason why a row stopped being visible. */
     enum Cause {
-        /** Its owner removed it, or started again without it. */
+        /** The owner removed the row, or restarted without it. */
         REMOVED,
-        /** Its owner failed. It may have been cut off alone, and its rows come back with it. */
+        /** The owner failed. If it was only partitioned, its rows reappear when it returns. */
         OWNER_FAILED,
-        /** Its owner left. */
+        /** The owner left the cluster. */
         OWNER_LEFT
     }
 }

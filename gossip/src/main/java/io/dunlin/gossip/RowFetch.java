@@ -17,34 +17,34 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches rows that this member learnt it lacks, from whoever said to have them, or the owner. Few requests at a time, none twice; who
- * does not answer, or has nothing, is left for another.
+ * Fetches missing rows from a member that announced them, or from their owner. Only a few requests are outstanding at a
+ * time, and at most one per owner. If a member does not respond or has no data, another one is tried.
  */
 final class RowFetch {
-    /** Requests without an answer yet. */
+    /** The maximum number of outstanding requests. */
     private static final int MAX_REQUESTS = 4;
 
-    /** Owners in a request. The answer holds as many of them as fit. */
+    /** The maximum number of owners per request. The response covers as many of them as fit. */
     private static final int MAX_WANTS = 256;
 
-    /** Members that are remembered to have an owner's rows. */
+    /** The maximum number of members remembered as sources of an owner's rows. */
     private static final int MAX_HOLDERS = 4;
 
-    /** Askings in vain after which an owner is dropped, until somebody tells of it again. */
+    /** The number of unsuccessful requests after which an owner is abandoned until it is announced again. */
     private static final int MAX_TRIES = 4;
 
-    /** Who has not answered until then is left for another. */
+    /** The time to wait for a response before trying another member. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    /** An answer is taken until then, so that a slow link gets on too. */
+    /** How long a late response is still accepted, so that slow links also make progress. */
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    /** Requests that an answer is still taken to. */
+    /** The maximum number of timed-out requests whose responses are still accepted. */
     private static final int MAX_LATE = 64;
 
     private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
 
-    /** For so long nothing is fetched of an owner for whose rows there was no room. */
+    /** How long fetching is suspended for an owner whose rows exceeded the table limits. */
     private static final Duration REFUSED_PAUSE = Duration.ofSeconds(30);
 
     private final TablePeers peers;
@@ -57,12 +57,12 @@ final class RowFetch {
     private long lastRequest;
     private boolean scheduled;
 
-    /** Who is told what came of it. */
+    /** Receives the results of fetches. */
     interface Tidings {
-        /** What a peer told of an owner, in an answer. */
+        /** Applies a range of an owner's rows from a response. */
         TableStore.Applied apply(RowRange range, boolean reset);
 
-        /** All that was announced of that owner is here. */
+        /** Called when all announced changes of the owner have been fetched. */
         void caughtUp(String owner);
     }
 
@@ -85,11 +85,12 @@ final class RowFetch {
     }
 
     /**
-     * An owner is known to have more than this member knows of it.
+     * Schedules a fetch for an owner whose rows are newer than the local replica.
      *
-     * @param holder who has it; null: whoever may
-     * @param announced it is news, which whoever has it passes on
-     * @param grace time in which it may still come by itself
+     * @param holder a member that has the rows, or null if unknown
+     * @param announced whether the rows were announced as an update, which this member must announce in turn after
+     *     fetching them
+     * @param grace the time to wait before fetching, in case gossip delivers the rows
      */
     void want(OwnerDigest digest, @Nullable String holder, boolean announced, Duration grace) {
         long now = peers.nanoTime();
@@ -120,7 +121,7 @@ final class RowFetch {
         askLater(grace.toNanos());
     }
 
-    /** Whether it is known of many owners what is lacking. */
+    /** Returns whether fetches are pending for many owners. */
     boolean isBusy() {
         return wanted.size() > MAX_WANTS / 4;
     }
@@ -175,7 +176,10 @@ final class RowFetch {
         return replica == null ? new Want(owner, 0, 0, 0) : replica.want();
     }
 
-    /** One that has it, now and then the owner instead, so that those who lack the same do not all go to one. */
+    /**
+     * Picks the member to fetch from: usually a known holder, but sometimes the owner, to spread the load of members
+     * that lack the same rows.
+     */
     private @Nullable String pick(String owner, Wanted want) {
         boolean ownerIsThere = peers.isMember(owner);
         if (ownerIsThere && peers.nextInt(4) == 0) {
@@ -226,7 +230,7 @@ final class RowFetch {
         }
     }
 
-    /** An answer; what nobody asked for is nothing. */
+    /** Handles a response. Unsolicited responses are ignored. */
     void rows(Rows rows) {
         boolean isLate = late.containsKey(rows.request());
         Request request = (isLate ? late : requests).get(rows.request());
@@ -255,7 +259,7 @@ final class RowFetch {
         ask();
     }
 
-    /** Whoever is asked for in vain is left for another. */
+    /** Completes a request. If it made no progress, its holder is dropped so that another member is tried. */
     private void end(Request request, boolean progress, long pauseNanos) {
         for (String owner : request.wants.keySet()) {
             Wanted want = wanted.get(owner);

@@ -15,24 +15,28 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Spreads news of rows: each member passes on what was new to it, at once to a few others, and then in the packets of membership that go
- * out anyway. Small changes travel themselves. Where they are many or large, only the fact that there are is told, and who has them: each
- * fetches them from there, and then tells the same of itself. So they spread as wide as fast, and the owner is not asked by all.
+ * Disseminates row updates. Each member relays updates that are new to it, first immediately to a few members and then
+ * piggybacked on membership packets. Small changes are sent in full. For many or large changes only an announcement is
+ * sent; each recipient fetches the rows from the announcer and then announces them itself. Large changes thus spread
+ * just as quickly, without every member querying the owner.
  */
 final class RowGossip {
-    /** Changes of this member within this time go into one message. */
+    /** The window within which local changes are coalesced into one message. */
     private static final Duration COALESCED = Duration.ofMillis(2);
 
-    /** Who has what is told at most once in this time. */
+    /** The minimum interval between announcements. */
     private static final Duration ANNOUNCED = Duration.ofMillis(50);
 
-    /** More messages than that at a time, and they are not sent but announced. */
+    /** The maximum number of update messages sent at once. Larger changes are announced instead. */
     private static final int MAX_BURST = 16;
 
-    /** Others that news goes to at once: they have it a round trip later, and pass it on, while the rest waits for the next tick. */
+    /**
+     * The number of members to which an update is pushed immediately. They can relay it without waiting for the next
+     * gossip interval.
+     */
     private static final int EAGER = 3;
 
-    /** Packets a second that go out at once, and how many may in one moment. */
+    /** The rate limit for immediate pushes, in packets per second. {@link #EAGER_BURST} is the burst size. */
     private static final int EAGER_RATE = 150;
 
     private static final int EAGER_BURST = 60;
@@ -58,7 +62,7 @@ final class RowGossip {
         this.eagerSince = peers.nanoTime();
     }
 
-    /** This member changed rows of its own. */
+    /** Schedules the dissemination of changes to the local member's rows. */
     void localChanged() {
         if (!collecting) {
             collecting = true;
@@ -82,7 +86,10 @@ final class RowGossip {
         toldVersion = local.version();
     }
 
-    /** What was not told yet; empty if that is too much. */
+    /**
+     * Returns the update messages for local changes that have not been sent, or an empty list if they are too many or
+     * too large.
+     */
     private List<byte[]> messages(OwnerRows local) {
         int room = peers.maxPacketMessage() - TableCodec.updateSize(local.owner());
         var messages = new ArrayList<byte[]>();
@@ -102,14 +109,14 @@ final class RowGossip {
         return messages;
     }
 
-    /** Passes on what was new to this member. */
+    /** Relays an update that was new to this member. */
     void relay(byte[] update) {
         if (update.length <= peers.maxPacketMessage()) {
             tell(relayed, update);
         }
     }
 
-    /** Tells how much this member has of that owner. */
+    /** Announces the version of the owner's rows that this member has. */
     void announce(String owner) {
         if (toAnnounce.add(owner) && !announcing) {
             announcing = true;
@@ -149,7 +156,7 @@ final class RowGossip {
         queue.add(message, tellAtOnce(message), peers.nanoTime());
     }
 
-    /** Tells a few others, and says how many. */
+    /** Pushes a message immediately to a few random members, and returns their number. */
     private int tellAtOnce(byte[] message) {
         long now = peers.nanoTime();
         long earned = (now - eagerSince) * EAGER_RATE / Duration.ofSeconds(1).toNanos();
@@ -171,10 +178,13 @@ final class RowGossip {
         return told.size();
     }
 
-    /** As {@link Layer#gossip}: own news first, but where there is other news too they leave a third of the space to it. */
+    /**
+     * Implements {@link Layer#gossip}. Local updates go first, but leave a third of the space for relayed updates if
+     * there are any.
+     */
     void fill(int overhead, int space, Consumer<byte[]> out) {
-        // In a large cluster half as often as membership tells its news: what that leaves out, comparing finds within a
-        // second or two.
+        // In a large cluster, use half of membership's retransmit limit: anti-entropy repairs any gaps within a second
+        // or two.
         int limit = Math.max(2 * EAGER, peers.retransmitLimit() / 2);
         long now = peers.nanoTime();
         int others = relayed.isEmpty() ? 0 : space / 3;

@@ -9,12 +9,17 @@ import io.dunlin.gossip.table.TableMessage.Rows;
 import io.dunlin.gossip.table.TableMessage.Want;
 import java.util.ArrayList;
 
-/** Answers those who ask for rows: a message each time, from where they are, so that nothing is kept of them here. */
+/**
+ * Serves fetch requests for rows. Each request gets one response that starts at the requester's version, so no
+ * per-requester state is kept.
+ */
 final class RowServer {
-    /** Answers that are on their way by stream. With that many, whoever else asks is told to ask later, or another. */
+    /**
+     * The maximum number of responses in flight on streams. Further requesters are told to retry later or elsewhere.
+     */
     private static final int MAX_SERVED = 8;
 
-    /** The longest entry, and the range around it. */
+    /** The space needed for the longest entry and its range header, in bytes. */
     private static final int LEAST_ROOM = TableCodec.MAX_VALUE + TableCodec.MAX_KEY + TableCodec.MAX_TABLE + 512;
 
     private final TablePeers peers;

@@ -6,11 +6,12 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whoever sent something that is to be answered.
+ * The sender of a request that needs a response.
  *
- * @param address where from
- * @param key what it was encrypted with, and so the answer is: who asked can read that, whatever else it may have forgotten. Null: not encrypted
- * @param name by which it is a member, if it said so
+ * @param address the address to respond to
+ * @param key the key that encrypted the request, or null for plaintext. The response uses the same key, which the
+ *     sender is certain to have
+ * @param name the sender's member name, or null if it did not give one
  */
 record Sender(
         InetSocketAddress address,
@@ -20,7 +21,7 @@ record Sender(
         this(address, key, null);
     }
 
-    /** The same, as it says who it is and where it is reached. */
+    /** Returns a copy with the name and address that the sender stated in its message. */
     Sender as(Source said) {
         InetSocketAddress there = said.address();
         return new Sender(there == null ? address : there, key, said.node());

@@ -8,9 +8,9 @@ import io.dunlin.gossip.wire.Message.Ping;
 import io.dunlin.gossip.wire.ProtocolException;
 import io.dunlin.gossip.wire.StreamCodec;
 
-/** Pings by stream, for members that packets do not reach. */
+/** Sends pings over TCP, as a fallback for members that UDP does not reach. */
 final class StreamPings {
-    /** Members from this version on answer them. */
+    /** The first protocol version that supports pings over TCP. */
     private static final int PROTOCOL = 3;
 
     private final Transport transport;
@@ -25,7 +25,7 @@ final class StreamPings {
         this.roster = roster;
     }
 
-    /** Asks a member that understands it; {@code answered} runs if it answers in time. */
+    /** Pings a member if it supports TCP pings. {@code answered} runs if the ack arrives in time. */
     void ping(NodeState target, long sequence, long timeoutNanos, Runnable answered) {
         if (target.versions().protocolMax() < PROTOCOL) {
             return;

@@ -5,25 +5,27 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * How long a member stays suspect before it is declared dead. Lifeguard's dynamic timeout: it starts at a multiple of SWIM's, and falls with
- * the logarithm of the number of others that suspect it as well, down to SWIM's when {@code k} do. Who suspects alone may be the one that is
- * cut off.
+ * Computes how long a member stays suspect before it is declared dead, using Lifeguard's dynamic timeout. The timeout
+ * starts at a multiple of SWIM's and falls logarithmically with the number of confirmations, reaching SWIM's at
+ * {@code k} confirmations. It starts high because a lone accuser may itself be partitioned.
  */
 final class Suspicion {
     private final int k;
     private final long minNanos;
     private final long maxNanos;
     private final long startNanos;
-    /** Who suspects; the first accuser confirms nothing. */
+    /** The members that suspect this one. The first accuser does not count as a confirmation. */
     private final Set<String> accusers = new HashSet<>();
 
     /**
-     * @param accuser who suspected first
-     * @param members how many are alive or suspect
+     * Starts a suspicion.
+     *
+     * @param accuser the name of the first accuser
+     * @param members the number of alive or suspect members
      */
     Suspicion(Profile profile, String accuser, int members, long nowNanos) {
         int confirmations = profile.suspicionMult() - 2;
-        // Where there are not so many others, nobody waits for them.
+        // Expect no confirmations if the cluster is too small to provide them.
         this.k = members - 2 < confirmations ? 0 : Math.max(0, confirmations);
         this.minNanos = minimum(profile.probeInterval(), profile.suspicionMult(), members);
         this.maxNanos = k == 0 ? minNanos : minNanos * profile.suspicionMaxTimeoutMult();
@@ -31,12 +33,15 @@ final class Suspicion {
         accusers.add(accuser);
     }
 
-    /** SWIM's timeout: long enough for the accusation to reach the accused, and for its answer to come back, by gossip. */
+    /**
+     * Returns SWIM's timeout in nanoseconds: long enough for gossip to carry the accusation to the suspect and its
+     * refutation back.
+     */
     static long minimum(Duration probeInterval, int suspicionMult, int members) {
         return (long) (suspicionMult * Math.max(1, StrictMath.log10(Math.max(1, members))) * probeInterval.toNanos());
     }
 
-    /** Takes one more accusation; whether it was a new one that counts, which is to be passed on. */
+    /** Records an accusation. Returns whether it counts as a new confirmation, which must be relayed. */
     boolean confirm(String accuser) {
         return confirmations() < k && accusers.add(accuser);
     }
@@ -45,7 +50,7 @@ final class Suspicion {
         return accusers.size() - 1;
     }
 
-    /** When the member is to be declared dead, in the clock's time, as far as is known now. */
+    /** Returns the time at which the member will be declared dead, in nanoseconds, given the confirmations so far. */
     long deadlineNanos() {
         if (k == 0) {
             return startNanos + minNanos;

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The {@link Suspicion} of each suspect member, and its timer. */
+/** Holds the {@link Suspicion} and the timer of each suspect member. */
 final class Suspicions {
     private final Clock clock;
     private final Profile profile;
@@ -13,7 +13,11 @@ final class Suspicions {
     private final Consumer<String> expired;
     private final Map<String, Running> byName = new HashMap<>();
 
-    /** @param expired told the name of a member that nobody defended in time */
+    /**
+     * Creates an empty set of suspicions.
+     *
+     * @param expired receives the name of each member whose suspicion was not refuted in time
+     */
     Suspicions(Clock clock, Profile profile, PauseWatch pauses, Consumer<String> expired) {
         this.clock = clock;
         this.profile = profile;
@@ -37,7 +41,7 @@ final class Suspicions {
         arm(name, running, running.suspicion.deadlineNanos());
     }
 
-    /** Whether it was an accusation that counts, and is to be passed on. */
+    /** Records an accusation. Returns whether it counts as a new confirmation, which must be relayed. */
     boolean confirm(String name, String accuser) {
         Running running = byName.get(name);
         if (running == null || !running.suspicion.confirm(accuser)) {
@@ -47,7 +51,7 @@ final class Suspicions {
         return true;
     }
 
-    /** The member said otherwise, or is gone. */
+    /** Cancels the suspicion of a member that has refuted it, died or left. */
     void end(String name) {
         Running running = byName.remove(name);
         if (running != null) {
@@ -63,7 +67,7 @@ final class Suspicions {
 
     private void fire(String name, Running running) {
         if (pauses.stoodStill(running.dueNanos)) {
-            // The defence may have come and not been read yet.
+            // After a local pause, the refutation may still be unread in the socket buffer.
             arm(name, running, clock.nanoTime() + profile.probeInterval().toNanos());
             return;
         }

@@ -7,11 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows that all members see, each owned by the member that wrote it. Several members may own a row of the same key: none takes the place
- * of another's. Rows of a member that failed are not to be seen until it is back; those of one that left are gone.
+ * A set of rows replicated to all members. Each row is owned by the member that wrote it. Several members may each own
+ * a row with the same key; these rows coexist. The rows of a failed member are hidden until it returns, and the rows of
+ * a member that left are deleted.
  *
- * <p>What is read is what this member knows; the others know the same a little earlier or later. All methods are for any thread. A change
- * by {@link #put} or {@link #remove} is to be seen here once its future is done.
+ * <p>Reads return the local replica, which is eventually consistent with the other members. All methods are
+ * thread-safe. A change made by {@link #put} or {@link #remove} is visible locally once its future completes.
  */
 public final class Table {
     private final String name;
@@ -29,54 +30,62 @@ public final class Table {
     }
 
     /**
-     * Writes this member's row of that key. Writing the value that is there changes nothing, and costs nothing.
+     * Writes this member's row with the given key. Writing an unchanged value has no effect and causes no traffic.
      *
-     * @param key up to {@value TableCodec#MAX_KEY} bytes of UTF-8
-     * @param value up to {@value TableCodec#MAX_VALUE} bytes. Up to about a kilobyte goes straight to all in packets, and more is fetched by
-     *     each from another, which takes a little longer
-     * @return done on the protocol's thread; never, if the member is closed before
-     * @throws IllegalArgumentException if key or value is too long
+     * @param key the key, up to {@value TableCodec#MAX_KEY} bytes of UTF-8
+     * @param value the value, up to {@value TableCodec#MAX_VALUE} bytes. Values of up to about a kilobyte are gossiped
+     *     in packets. Larger ones are fetched by each member from a peer, which takes slightly longer
+     * @return a future that completes on the protocol thread, or never if the member is closed first
+     * @throws IllegalArgumentException if the key or value is too long
      */
     public CompletableFuture<PutResult> put(String key, Bytes value) {
         checkKey(key);
         if (value.length() > TableCodec.MAX_VALUE) {
             throw new IllegalArgumentException(
-                    "value of " + value.length() + " bytes, at most " + TableCodec.MAX_VALUE + " fit a row");
+                    "value of " + value.length() + " bytes is too long: the maximum is " + TableCodec.MAX_VALUE);
         }
         return layer.put(name, key, value);
     }
 
     /**
-     * Removes this member's row of that key.
+     * Removes this member's row with the given key.
      *
-     * @return whether there was one; done on the protocol's thread, never if the member is closed before
+     * @return a future for whether the row existed; it completes on the protocol thread, or never if the member is
+     *     closed first
      */
     public CompletableFuture<Boolean> remove(String key) {
         checkKey(key);
         return layer.remove(name, key);
     }
 
-    /** The row of that key; where several own one, that of the member that has been up the longest: the same for all. Null for none. */
+    /**
+     * Returns the row with the given key, or null if there is none. If several members own such a row, every member
+     * returns the row of the longest-running owner.
+     */
     public @Nullable Row get(String key) {
         SortedSet<Row> rows = view.rows(key);
         return rows.isEmpty() ? null : rows.first();
     }
 
-    /** All rows of that key, that of the longest-standing owner first; a snapshot. */
+    /** Returns a snapshot of all rows with the given key, longest-running owner first. */
     public SortedSet<Row> rows(String key) {
         return view.rows(key);
     }
 
-    /** All rows, ordered by key and, where several own one, by how long they have been up; a snapshot that costs nothing to take. */
+    /**
+     * Returns a snapshot of all rows, ordered by key and then by longest-running owner. Taking the snapshot copies
+     * nothing.
+     */
     public SortedSet<Row> rows() {
         return view.rows();
     }
 
     /**
-     * Tells of each row that is there, as {@link RowChange.Added}, and from then on of each change once, in their order. Between a call of
-     * the watcher and the next {@link #rows} may be ahead of it, never behind.
+     * Registers a watcher. The watcher first receives each existing row as {@link RowChange.Added}, and then each
+     * change exactly once, in order. {@link #rows} may be ahead of the watcher, but is never behind it.
      *
-     * @return to be closed when no more is to be told; what is being told at that moment on another thread is still told
+     * @return a handle whose closing unregisters the watcher; a notification already in progress on another thread
+     *     still completes
      */
     public Watching watch(TableWatcher watcher) {
         var watch = new TableView.Watch(watcher);
@@ -87,7 +96,7 @@ public final class Table {
         };
     }
 
-    /** A watcher at work. */
+    /** The registration of a watcher. Closing it stops the notifications. */
     @FunctionalInterface
     public interface Watching extends AutoCloseable {
         @Override
@@ -98,7 +107,7 @@ public final class Table {
         int bytes = TableCodec.utf8Length(key);
         if (bytes > TableCodec.MAX_KEY) {
             throw new IllegalArgumentException(
-                    "key of " + bytes + " bytes, at most " + TableCodec.MAX_KEY + " fit a row: " + key);
+                    "key of " + bytes + " bytes is too long (the maximum is " + TableCodec.MAX_KEY + "): " + key);
         }
     }
 }

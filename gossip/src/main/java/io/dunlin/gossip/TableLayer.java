@@ -22,13 +22,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tables on membership. What comes in goes to {@link TableStore}; {@link RowGossip} spreads what is new, {@link TableSync} finds what was
- * missed, {@link RowFetch} fetches it and {@link RowServer} answers. Foreign messages and states are none of its business, and do no harm.
+ * Implements replicated tables on top of membership. Received rows go to {@link TableStore}. {@link RowGossip}
+ * disseminates updates, {@link TableSync} detects missed ones, {@link RowFetch} fetches them, and {@link RowServer}
+ * serves fetch requests. Messages and push/pull state of other applications are ignored.
  */
 final class TableLayer implements Layer {
     private static final Duration PRUNED = Duration.ofSeconds(10);
 
-    /** Forged news of itself makes a member start a new life at most once in this time. */
+    /** The minimum interval between new generations started in response to forged updates about this member. */
     private static final Duration LIFE = Duration.ofSeconds(1);
 
     private final String localName;
@@ -44,7 +45,7 @@ final class TableLayer implements Layer {
     private long superseded;
     private long livesSince;
 
-    /** The parts that speak, from {@link #start} on. */
+    /** The components that communicate with peers, created by {@link #start}. */
     private record Running(
             Membership membership,
             TablePeers peers,
@@ -56,8 +57,8 @@ final class TableLayer implements Layer {
     TableLayer(String localName, Clock clock, RandomGenerator random, TableLimits limits) {
         int bytes = TableCodec.utf8Length(localName);
         if (bytes < 1 || bytes > TableCodec.MAX_NAME) {
-            throw new IllegalArgumentException(
-                    "name of " + bytes + " bytes, 1 to " + TableCodec.MAX_NAME + " are possible: " + localName);
+            throw new IllegalArgumentException("invalid member name of " + bytes + " bytes (expected 1 to "
+                    + TableCodec.MAX_NAME + "): " + localName);
         }
         this.localName = localName;
         this.clock = clock;
@@ -65,7 +66,7 @@ final class TableLayer implements Layer {
         this.store = new TableStore(localName, Math.max(1, clock.currentTimeMillis()), limits);
     }
 
-    // ------------------------------------------------------------------ from the program, on any thread
+    // ---- called by the application, on any thread
 
     TableView view(String table) {
         return store.view(table);
@@ -108,12 +109,15 @@ final class TableLayer implements Layer {
         publishStats();
     }
 
-    /** Of all rows of members that are there: equal where the same is known; on the protocol's thread. */
+    /**
+     * Returns a hash of the rows of all present members, which is equal on members that have converged. Confined to the
+     * protocol thread.
+     */
     long summary() {
         return store.summary();
     }
 
-    // ------------------------------------------------------------------ from membership
+    // ---- called by membership
 
     @Override
     public void start(Membership membership) {
@@ -151,7 +155,7 @@ final class TableLayer implements Layer {
         });
         running = new Running(membership, peers, gossip, fetch, sync, new RowServer(peers, store));
         livesSince = clock.nanoTime();
-        // The others learn that this life began, and that older rows are no more.
+        // Announce the new generation, which invalidates the rows of earlier ones.
         gossip.localChanged();
         prune();
     }
@@ -167,7 +171,7 @@ final class TableLayer implements Layer {
         try {
             store.prune(clock.nanoTime());
             publishStats();
-        } finally { // what fails once is not to be the last
+        } finally { // reschedule even after a failure
             clock.schedule(PRUNED.toNanos(), this::prune);
         }
     }

@@ -3,22 +3,28 @@ package io.dunlin.gossip;
 import java.time.Duration;
 
 /**
- * How much a member keeps. All members should have the same: one that keeps less than another writes misses rows, and says so in {@link
- * TableStats#refused}. (A row's own size is fixed, so that what one member may write all others read: see {@link Table#put}.) No member keeps more
- * than its heap lets it: a row for each KiB of it, and a quarter of it in keys and values.
+ * The limits on the table data that a member stores. All members should use the same limits: a member with lower limits
+ * than a writer misses rows, and counts that in {@link TableStats#refused}. The maximum size of a row is fixed, so that
+ * every member can read what any member writes (see {@link Table#put}). The limits are also capped by the heap size:
+ * one row per KiB of heap, and a quarter of the heap for keys and values.
  *
- * @param rowsPerOwner rows of one member in all tables
- * @param rows of all members
- * @param bytes of all rows' keys and values. Around them a row takes some 200 bytes of memory
- * @param removals of one member's rows that are remembered. Who was away and missed more of them, or for longer than {@code removalsKept},
- *     gets that member's rows anew. More costs memory, less costs traffic after a partition
- * @param removalsKept see {@code removals}; longer than news is under way, which is seconds
- * @param absentKept how long the rows of a member that failed are kept for its return. Longer than a partition that is to heal without
- *     fetching them
+ * @param rowsPerOwner the maximum number of rows per member, across all tables
+ * @param rows the maximum number of rows of all members together
+ * @param bytes the maximum total size of all keys and values, in bytes. Each row takes about 200 additional bytes of
+ *     memory
+ * @param removals the maximum number of tombstones (remembered removals) per owner. A member that missed more removals,
+ *     or was away for longer than {@code removalsKept}, fetches all of that owner's rows again. A larger value costs
+ *     memory; a smaller one costs traffic after a partition
+ * @param removalsKept how long tombstones are kept; should exceed the propagation time of an update, which is seconds
+ * @param absentKept how long the rows of a failed member are kept in case it returns; should exceed the longest
+ *     partition that must heal without fetching them again
  */
 public record TableLimits(
         int rowsPerOwner, int rows, long bytes, int removals, Duration removalsKept, Duration absentKept) {
-    /** 250,000 rows of a member, a million in all, 256 MiB; 4,096 removals for 10 minutes; an hour. */
+    /**
+     * The default limits: 250,000 rows per member, one million rows and 256 MiB in total, 4,096 tombstones kept for 10
+     * minutes, and the rows of failed members kept for one hour.
+     */
     public static final TableLimits DEFAULT =
             new TableLimits(250_000, 1_000_000, 256L << 20, 4096, Duration.ofMinutes(10), Duration.ofHours(1));
 
@@ -27,12 +33,13 @@ public record TableLimits(
 
     public TableLimits {
         if (rowsPerOwner < 1 || rows < rowsPerOwner || bytes < 1 || removals < 0) {
-            throw new IllegalArgumentException("no room: rowsPerOwner " + rowsPerOwner + ", rows " + rows + ", bytes "
-                    + bytes + ", removals " + removals + "; the first at least 1, and rows not below it");
+            throw new IllegalArgumentException("invalid table limits: rowsPerOwner " + rowsPerOwner + ", rows " + rows
+                    + ", bytes " + bytes + ", removals " + removals
+                    + "; expected rowsPerOwner >= 1, rows >= rowsPerOwner, bytes >= 1 and removals >= 0");
         }
     }
 
-    /** As much of this as a process with so much memory can keep, whoever writes the rows. */
+    /** Returns these limits capped to what fits in a heap of {@code maxHeap} bytes. */
     TableLimits within(long maxHeap) {
         int most = Math.clamp(maxHeap / HEAP_FOR_ROW, 1, rows);
         return new TableLimits(

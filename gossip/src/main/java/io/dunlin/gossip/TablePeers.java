@@ -6,9 +6,15 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The members that speak of tables, and how one talks to them. Others of the cluster may be any memberlist program's. */
+/**
+ * Selects the members that support tables, and sends messages to them. The other members of the cluster may be any
+ * memberlist application.
+ */
 final class TablePeers {
-    /** Random members that are looked at for one that speaks of tables. Where these are rare, it is looked for among them instead. */
+    /**
+     * The number of random members sampled to find one that supports tables. If none does, one is chosen from the known
+     * table owners.
+     */
     private static final int TRIES = 16;
 
     private final Layer.Membership membership;
@@ -29,7 +35,7 @@ final class TablePeers {
         return membership.clock().nanoTime();
     }
 
-    /** Half to one and a half times {@code nanos}. */
+    /** Returns a random duration between 0.5 and 1.5 times {@code nanos}. */
     long jitter(long nanos) {
         return nanos / 2 + random.nextLong(nanos + 1);
     }
@@ -38,7 +44,7 @@ final class TablePeers {
         return random.nextInt(bound);
     }
 
-    /** After {@link #jitter} of {@code nanos}. */
+    /** Schedules a task after {@code nanos}, randomized by {@link #jitter}. */
     void schedule(long nanos, Runnable task) {
         membership.clock().schedule(jitter(nanos), task);
     }
@@ -55,7 +61,7 @@ final class TablePeers {
         return membership.member(name) != null;
     }
 
-    /** A random one but this; null if none was found. */
+    /** Returns a random other member that supports tables, or null if none was found. */
     @Nullable
     Member random() {
         for (int i = 0; i < TRIES; i++) {
@@ -72,8 +78,9 @@ final class TablePeers {
     }
 
     /**
-     * Whether that member takes messages of tables. To others they are messages of a program of their own, which says so in its log. Members of the first
-     * release do not say that they read them, but ask each other, and those that do say it as well.
+     * Returns whether a member accepts table messages. Other members would pass them to their application, which logs
+     * them as errors. Members of version 0.1.0 do not advertise table support, so any member known to own table state
+     * also qualifies.
      */
     boolean reads(Member member) {
         return DelegateVersions.readsTables(member.versions()) || store.isPresent(member.name());
@@ -84,12 +91,12 @@ final class TablePeers {
         return member != null && reads(member);
     }
 
-    /** In a packet if it fits, else by stream; nothing if there is no such member. */
+    /** Sends a message in a packet if it fits, and otherwise over a stream. Does nothing if there is no such member. */
     void send(String name, TableMessage message) {
         send(name, TableCodec.encode(message), _ -> {});
     }
 
-    /** {@code done} is told false if it surely did not arrive. */
+    /** Sends an encoded message. {@code done} receives false if the message was certainly not delivered. */
     void send(String name, byte[] message, Consumer<Boolean> done) {
         Member member = membership.member(name);
         if (member == null) {

@@ -1,13 +1,16 @@
 package io.dunlin.gossip;
 
 /**
- * How the tables are doing.
+ * The sizes and error counters of a member's tables.
  *
- * @param rows kept, those of members that are not there among them
- * @param bytes of their keys and values
- * @param malformed messages that claimed to be of tables, and were none
- * @param refused ranges of rows for which {@link TableLimits} left no room: this member misses rows
- * @param contradictions rows that were held to be the same as another's and were not. Anything above 0 is a forgery or a bug
- * @param superseded times that this member was spoken of in a life it did not have, and began a new one
+ * @param rows the number of stored rows, including hidden rows of absent members
+ * @param bytes the total size of the stored keys and values, in bytes
+ * @param malformed the number of table messages that could not be decoded
+ * @param refused the number of row ranges rejected because of the {@link TableLimits}; if nonzero, this member is
+ *     missing rows
+ * @param contradictions the number of times a peer had different rows at the same version; a nonzero value indicates
+ *     forgery or a bug
+ * @param superseded the number of times this member started a new generation because a peer reported a generation or
+ *     version that it never had
  */
 public record TableStats(long rows, long bytes, long malformed, long refused, long contradictions, long superseded) {}

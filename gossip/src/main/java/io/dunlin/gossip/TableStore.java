@@ -15,19 +15,19 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All rows that a member knows, its own among them, and what of them is to be seen: the rows of members that are there. Those of one that
- * failed are kept for a while, and come back with it. Pure: it is told the time and who is there. Used on the protocol's thread, but for
- * {@link #view}.
+ * Stores all rows known to a member, including its own, and decides which are visible: only the rows of present
+ * members. The rows of a failed member are kept for a while and reappear when it returns. The store performs no I/O;
+ * time and membership changes are passed in. Confined to the protocol thread, except for {@link #view}.
  */
 final class TableStore {
-    /** Members that are not there of which rows are kept. */
+    /** The maximum number of absent members whose rows are kept. */
     static final int MAX_ABSENT = 16_384;
 
     private final String localName;
     private final TableLimits limits;
     private final Map<String, TableView> views = new ConcurrentHashMap<>();
     private final Map<String, Known> owners = new HashMap<>();
-    /** Owners that are not there and since when, the longest first. */
+    /** The time at which each absent owner became absent, in nanoseconds, oldest first. */
     private final LinkedHashMap<String, Long> absent = new LinkedHashMap<>();
 
     private final long[] buckets = new long[TableMessage.BUCKETS];
@@ -35,11 +35,11 @@ final class TableStore {
     private long rows;
     private long bytes;
 
-    /** An owner, whatever life it is in. */
+    /** The state of one owner, across its generations. */
     private static final class Known {
         Replica replica;
         boolean present;
-        /** What it adds to its bucket's hash. */
+        /** The owner's contribution to the hash of its bucket. */
         long share;
 
         Known(Replica replica) {
@@ -51,11 +51,11 @@ final class TableStore {
         }
     }
 
-    /** What became of what a peer told. */
+    /** The result of applying a range received from a peer. */
     enum Applied {
         NEWS,
         KNOWN,
-        /** There is no room for it. */
+        /** The range would exceed the table limits. */
         REFUSED
     }
 
@@ -68,24 +68,24 @@ final class TableStore {
         reckon(local);
     }
 
-    /** The one of that name; on any thread. */
+    /** Returns the view of the named table. Thread-safe. */
     TableView view(String table) {
         return views.computeIfAbsent(table, TableView::new);
     }
 
-    /** This member's own. */
+    /** Returns the local member's own rows. */
     OwnerRows local() {
         return local.rows();
     }
 
-    /** What is known of a member's rows; null if it never told of any, or was forgotten. */
+    /** Returns the replica of a member's rows, or null if none were received or they were purged. */
     @Nullable
     Replica replica(String name) {
         Known known = owners.get(name);
         return known == null ? null : known.replica;
     }
 
-    /** Whether there is more to know of a member than this one does. */
+    /** Returns whether the local replica of an owner's rows is behind the given generation and version. */
     boolean lacks(String owner, long generation, long version) {
         Known known = owners.get(owner);
         return known == null || known.replica.lacks(generation, version);
@@ -95,13 +95,16 @@ final class TableStore {
         return new Replica(new OwnerRows(owner, generation, limits), limits);
     }
 
-    /** Whether that member is there, and speaks of tables. */
+    /** Returns whether a member is live and known to use tables. */
     boolean isPresent(String name) {
         Known known = owners.get(name);
         return known != null && known.present;
     }
 
-    /** One but this that is there; null if there is none. Looks at all owners. */
+    /**
+     * Returns a random present owner other than the local member, or null if there is none. Takes time linear in the
+     * number of owners.
+     */
     @Nullable
     String randomPresent(RandomGenerator random) {
         String found = null;
@@ -114,12 +117,12 @@ final class TableStore {
         return found;
     }
 
-    /** Rows that are kept, also those that are not to be seen. */
+    /** Returns the number of stored rows, including hidden ones. */
     long rows() {
         return rows;
     }
 
-    /** Of their keys and values. */
+    /** Returns the total size of the stored keys and values, in bytes. */
     long bytes() {
         return bytes;
     }
@@ -130,22 +133,22 @@ final class TableStore {
             return new PutResult.Accepted(before);
         }
         if (before == null && local.rows().size() >= limits.rowsPerOwner()) {
-            return new PutResult.Refused(
-                    "this member has " + local.rows().size() + " rows of " + limits.rowsPerOwner());
+            return new PutResult.Refused("this member has " + local.rows().size()
+                    + " rows, and the limit per member is " + limits.rowsPerOwner());
         }
         if (before == null && rows >= limits.rows()) {
-            return new PutResult.Refused("there are " + rows + " rows of " + limits.rows());
+            return new PutResult.Refused("the tables hold " + rows + " rows, and the limit is " + limits.rows());
         }
         long more = (long) key.length() + value.length();
         if (bytes + more > limits.bytes()) {
             return new PutResult.Refused(
-                    "rows take " + bytes + " bytes of " + limits.bytes() + ", and this one " + more);
+                    "the tables use " + bytes + " bytes of " + limits.bytes() + ", and this row needs " + more);
         }
         write(table, key, value, nowNanos);
         return new PutResult.Accepted(local.rows().rows().getLast());
     }
 
-    /** Removes this member's row, and says whether there was one. */
+    /** Removes this member's row. Returns whether it existed. */
     boolean remove(String table, String key, long nowNanos) {
         if (local.rows().get(table, key) == null) {
             return false;
@@ -162,7 +165,10 @@ final class TableStore {
         reckon(local);
     }
 
-    /** This member's name was seen with a higher generation or version than its own: all its rows go into a new life beyond that. */
+    /**
+     * Rewrites all local rows in a new generation. Called when a peer reports a higher generation or version for this
+     * member than its own.
+     */
     void supersede(long generation, long nowNanos) {
         Replica renewed = fresh(localName, generation);
         for (Row row : local.rows().rows()) {
@@ -178,7 +184,7 @@ final class TableStore {
         reckon(local);
     }
 
-    /** Takes what a peer told; {@code reset} as in {@link Replica#apply}. */
+    /** Applies a range received from a peer. See {@link Replica#apply} for {@code reset}. */
     Applied apply(RowRange range, boolean reset, long nowNanos) {
         if (range.owner().equals(localName)) {
             return Applied.KNOWN;
@@ -191,7 +197,7 @@ final class TableStore {
             return Applied.REFUSED;
         }
         if (known == null) {
-            // A life is known from its beginning, whatever part of it is told first.
+            // A replica always starts at version 0, whichever range arrives first.
             known = new Known(fresh(range.owner(), range.generation()));
             owners.put(range.owner(), known);
             leavePresence(known, nowNanos);
@@ -209,7 +215,7 @@ final class TableStore {
         return news ? Applied.NEWS : Applied.KNOWN;
     }
 
-    /** Somebody knows the owner's rows otherwise, and better: they are to be told anew. */
+    /** Starts a full transfer of an owner's rows, because an authoritative digest contradicts the local replica. */
     void distrust(String name) {
         Known known = owners.get(name);
         if (known != null && known != local) {
@@ -220,7 +226,9 @@ final class TableStore {
         }
     }
 
-    /** A member is there. One that never speaks of tables has no place here. */
+    /**
+     * Marks a member as present and makes its rows visible. Members that have never sent table data are not tracked.
+     */
     void joined(String name) {
         Known known = owners.get(name);
         if (known != null && !known.present) {
@@ -274,12 +282,15 @@ final class TableStore {
         }
     }
 
-    /** Rows of a member that was not there: it is again, and they were told; or it is no longer waited for. */
+    /**
+     * Notifies watchers that no more hidden rows of an absent member will reappear, because it has returned or has been
+     * purged.
+     */
     private void tellForgotten(String name) {
         views.values().forEach(view -> view.forgot(name));
     }
 
-    /** To be called now and then: forgets removals, and members that did not come back. */
+    /** Discards expired tombstones and the rows of members that did not return. Must be called periodically. */
     void prune(long nowNanos) {
         for (Known known : owners.values()) {
             known.replica.prune(nowNanos);
@@ -291,7 +302,10 @@ final class TableStore {
         }
     }
 
-    /** Whether what {@code range} adds fits; rows of members that are not there give way, the longest gone first. */
+    /**
+     * Returns whether the rows in {@code range} fit within the limits. Evicts the rows of absent members if necessary,
+     * longest absent first.
+     */
     private boolean makeRoom(@Nullable Known known, RowRange range) {
         OwnerRows held = known == null ? null : known.replica.taker(range);
         int newRows = 0;
@@ -338,13 +352,13 @@ final class TableStore {
         bytes += moreBytes;
     }
 
-    // ------------------------------------------------------------------ digests
+    // ---- digests
 
     private static int bucket(String name) {
         return (int) (OwnerRows.mix(name.hashCode()) >>> 58);
     }
 
-    /** Sets what the owner adds to its bucket's hash. */
+    /** Recomputes the owner's contribution to the hash of its bucket. */
     private void reckon(Known known) {
         long share = 0;
         if (known.present) {
@@ -356,7 +370,7 @@ final class TableStore {
         known.share = share;
     }
 
-    /** For each bucket a hash of what is known of those of its owners that are there. */
+    /** Returns, for each bucket, a hash of the digests of its present owners. */
     List<Long> bucketHashes() {
         var hashes = new ArrayList<Long>(buckets.length);
         for (long bucket : buckets) {
@@ -365,7 +379,7 @@ final class TableStore {
         return hashes;
     }
 
-    /** Of all buckets. */
+    /** Returns a hash of all buckets. */
     long summary() {
         long summary = 0;
         for (long bucket : buckets) {
@@ -374,7 +388,7 @@ final class TableStore {
         return summary;
     }
 
-    /** Bit i: bucket i's hash is another. */
+    /** Returns a mask in which bit i is set if the hash of bucket i differs from the given one. */
     long differing(List<Long> hashes) {
         long differing = 0;
         for (int i = 0; i < buckets.length; i++) {
@@ -385,7 +399,10 @@ final class TableStore {
         return differing;
     }
 
-    /** By bucket, of the owners that are there; empty for buckets whose bit is not set. */
+    /**
+     * Returns the digests of the present owners, grouped by bucket. Buckets whose bit is clear in {@code mask} are
+     * empty.
+     */
     List<List<OwnerDigest>> digests(long mask) {
         var digests = new ArrayList<List<OwnerDigest>>(buckets.length);
         for (int i = 0; i < buckets.length; i++) {

@@ -13,23 +13,30 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Finds out who lacks what. Each second a member asks a random other, in some 40 bytes, whether both know the same; push/pull asks the same
- * in 512. If not, hashes of 64 buckets of owners and then the digests of those that differ find it out: nothing that was lost stays
- * unnoticed, and where nothing was lost next to nothing is sent.
+ * Anti-entropy for tables. Once a second, a member sends a random peer a summary hash of about 40 bytes; a push/pull
+ * exchange carries 512 bytes of hashes for the same purpose. On a mismatch, the members compare the hashes of 64
+ * buckets of owners, and then the digests in the buckets that differ. Every lost update is thus detected, and almost
+ * nothing is sent when the replicas agree.
  */
 final class TableSync {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** After the membership changed, when others may know of what happened meanwhile. */
+    /**
+     * The delay before a comparison that follows a membership change, when peers may have updates that this member
+     * missed.
+     */
     private static final Duration SOON = Duration.ofMillis(200);
 
-    /** News that is late in one place may still come by itself. */
+    /** The delay before fetching an update that gossip may still deliver. */
     private static final Duration GRACE = Duration.ofMillis(400);
 
-    /** For what will not come by itself: only so that not all ask at once. */
+    /**
+     * The delay before fetching an update that gossip will not deliver. It only keeps members from fetching
+     * simultaneously.
+     */
     private static final Duration AT_ONCE = Duration.ofMillis(20);
 
-    /** Changes that an owner is ahead by and gossip may still bring. */
+    /** The largest version gap that gossip is still expected to close. */
     private static final long GOSSIPED = 16;
 
     private final TablePeers peers;
@@ -38,15 +45,18 @@ final class TableSync {
     private final Finds finds;
     private boolean soon;
 
-    /** What else is found out. */
+    /** Receives the findings of a comparison other than missing rows. */
     interface Finds {
-        /** Of a member that others know, but not this one. */
+        /** Applies an empty range that registers an owner or generation known only to the peer. */
         void apply(RowRange range);
 
-        /** This member is spoken of in a life, or with changes, that it never had. */
+        /** Called when a peer reports a generation or version of this member that it never had. */
         void outlived(long generation);
 
-        /** Two that should know the same of an owner do not, and {@code fromOwner} is the owner's own word. */
+        /**
+         * Called when two digests of an owner have equal versions but different hashes. {@code fromOwner} is true if
+         * the owner itself sent the digest.
+         */
         void contradicted(String owner, boolean fromOwner);
     }
 
@@ -60,11 +70,11 @@ final class TableSync {
 
     private void compareRegularly() {
         try {
-            // While much is being fetched there is no use in asking who knows more.
+            // Comparing is pointless while many fetches are still pending.
             if (!fetch.isBusy()) {
                 compare();
             }
-        } finally { // what fails once is not to be the last
+        } finally { // reschedule even after a failure
             peers.schedule(INTERVAL.toNanos(), this::compareRegularly);
         }
     }
@@ -76,7 +86,7 @@ final class TableSync {
         }
     }
 
-    /** Members came back: there may be much to compare. */
+    /** Schedules an early comparison, because returning members may have many updates. */
     void compareSoon() {
         if (!soon) {
             soon = true;
@@ -187,7 +197,7 @@ final class TableSync {
         }
     }
 
-    /** News was passed on; what comes before it may be missing. */
+    /** Schedules a fetch if a gossiped update reveals that earlier updates are missing. */
     void updated(RowRange range) {
         if (store.lacks(range.owner(), range.generation(), range.to()) && peers.isMember(range.owner())) {
             fetch.want(new OwnerDigest(range.owner(), range.generation(), range.to(), 0), null, false, GRACE);

@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
 
 /**
- * What is to be seen of one table: the rows of members that are there. Changed on the protocol's thread, read on any.
+ * The visible rows of one table, which are those of present members. Written on the protocol thread; readable from any
+ * thread.
  *
- * <p>The rows are a persistent set: a change copies the 17 nodes on the way to a row among 100,000, and whoever holds the set of before
- * keeps it as it was.
+ * <p>The rows form a persistent set. A change copies only the path to the row (17 nodes for 100,000 rows), and earlier
+ * snapshots are unaffected.
  */
 final class TableView {
     private static final PrintableLog LOG = PrintableLog.of(TableView.class.getName());
@@ -29,7 +30,7 @@ final class TableView {
         this.name = name;
     }
 
-    /** As of now; never changes. */
+    /** Returns an immutable snapshot of the rows. */
     SortedSet<Row> rows() {
         return rows;
     }
@@ -63,14 +64,14 @@ final class TableView {
         watch.tell(change, watcher -> watcher.changed(change));
     }
 
-    /** As in {@link TableWatcher#forgot}. */
+    /** Calls {@link TableWatcher#forgot} on every watcher. */
     void forgot(String owner) {
         for (Watch watch : watches) {
             watch.tell(owner, watcher -> watcher.forgot(owner));
         }
     }
 
-    /** Tells {@code watch} of all rows that are there, and from then on of each change. */
+    /** Reports all existing rows to {@code watch}, and registers it for later changes. */
     void add(Watch watch) {
         rows.forEach(row -> tell(watch, new Added(row)));
         watches.add(watch);
@@ -80,7 +81,7 @@ final class TableView {
         watches.remove(watch);
     }
 
-    /** A watcher, from the moment it is wanted until it is closed. */
+    /** A registered watcher, which receives notifications until it is closed. */
     static final class Watch {
         private final TableWatcher watcher;
         private volatile boolean closed;
@@ -93,9 +94,7 @@ final class TableView {
             closed = true;
         }
 
-        @SuppressWarnings(
-                "CatchingUnchecked") // foreign code: what it throws is its own affair, and the others are told all the
-        // same
+        @SuppressWarnings("CatchingUnchecked") // a failing watcher must not keep the others from being notified
         private void tell(Object what, Consumer<TableWatcher> telling) {
             if (closed) {
                 return;
@@ -103,7 +102,7 @@ final class TableView {
             try {
                 telling.accept(watcher);
             } catch (RuntimeException e) {
-                LOG.warn("a watcher failed at {}", what, e);
+                LOG.warn("a table watcher failed while handling {}", what, e);
             }
         }
     }

@@ -2,16 +2,20 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.transport.Clock;
 
-/** Is told of each change of a table. */
+/** Receives the changes to a table. */
 @FunctionalInterface
 public interface TableWatcher {
-    /** On the protocol's thread ({@link Clock}), which it must not hold up: who has more to do hands it over. */
+    /**
+     * Called for each change, on the protocol thread ({@link Clock}). Must not block; hand longer work to another
+     * thread.
+     */
     void changed(RowChange change);
 
     /**
-     * Rows of a member that failed, each told of as {@link RowChange.Removed}, are not to come back any more: the member did, and all it has
-     * was told anew before this; or it left, or stayed away for too long. For who goes on using what a member said before it failed. On
-     * the same thread, in the order of what happened.
+     * Called when no more of a failed member's rows, each reported earlier as {@link RowChange.Removed}, will reappear.
+     * Either the member has returned and all its current rows have been reported again, or it has left or has been
+     * absent for too long. This is useful for watchers that keep using a member's rows after it fails. Called on the
+     * same thread as {@link #changed}, in event order.
      */
     default void forgot(String owner) {}
 }

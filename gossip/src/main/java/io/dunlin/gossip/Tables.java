@@ -5,11 +5,12 @@ import io.dunlin.gossip.transport.Clock;
 import java.util.random.RandomGenerator;
 
 /**
- * Tables that the members of a cluster share: each writes rows of its own, and all see all rows, soon and in the end the same. There is no
- * order between rows of different members, and no lock: what must be agreed on first is not for gossip.
+ * The eventually consistent tables shared by the members of a cluster. Each member writes its own rows and sees the
+ * rows of all members. There is no ordering between the rows of different members and no locking, so tables are
+ * unsuitable for data that requires consensus.
  *
- * <p>Whoever holds the cluster's key is trusted. A member can tell others wrong rows in another's name; the owner sees that as a life or a
- * version of itself that it never had, and puts it right by starting a new one.
+ * <p>Any holder of the cluster's key is trusted. A member can forge rows in another member's name. The owner detects
+ * this as a generation or version that it never had, and repairs it by starting a new generation.
  */
 public final class Tables {
     private final TableLayer layer;
@@ -18,26 +19,26 @@ public final class Tables {
         this.layer = new TableLayer(localName, clock, random, limits);
     }
 
-    /** To be run on membership. */
+    /** Returns the layer to run on top of membership. */
     Layer layer() {
         return layer;
     }
 
     /**
-     * The table of that name; there is no need to create it.
+     * Returns the table with the given name. Tables exist implicitly and need not be created.
      *
-     * @param name up to {@value TableCodec#MAX_TABLE} bytes of UTF-8, at least one
+     * @param name the table name, 1 to {@value TableCodec#MAX_TABLE} bytes of UTF-8
      */
     public Table table(String name) {
         int bytes = TableCodec.utf8Length(name);
         if (bytes < 1 || bytes > TableCodec.MAX_TABLE) {
             throw new IllegalArgumentException(
-                    "table name of " + bytes + " bytes, 1 to " + TableCodec.MAX_TABLE + " are possible: " + name);
+                    "invalid table name of " + bytes + " bytes (expected 1 to " + TableCodec.MAX_TABLE + "): " + name);
         }
         return new Table(name, layer.view(name), layer);
     }
 
-    /** Counters and sizes, as of the last moment that the protocol's thread was idle; on any thread. */
+    /** Returns the counters and sizes that the protocol thread last published. Thread-safe. */
     public TableStats stats() {
         return layer.stats();
     }

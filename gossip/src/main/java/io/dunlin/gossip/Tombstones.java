@@ -6,8 +6,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removals of one owner's rows that are remembered, so that a peer which was away for a while hears of them one by one. Bounded in number
- * and time: who was away for longer gets all rows anew, which shows what is missing.
+ * Remembers the removals of one owner's rows, so that a peer that was briefly away can receive them incrementally.
+ * Tombstones are limited in number and age. A peer that was away for longer fetches all rows again, and infers the
+ * removals from that.
  */
 final class Tombstones {
     private final int most;
@@ -28,7 +29,7 @@ final class Tombstones {
         return byVersion.size();
     }
 
-    /** In the order of versions, those after {@code version}. */
+    /** Returns the tombstones with a version above {@code version}, in version order. */
     Iterable<Tombstone> after(long version) {
         return byVersion.tailMap(version, false).values();
     }
@@ -40,7 +41,7 @@ final class Tombstones {
         byVersion.put(version, tombstone);
     }
 
-    /** The row was written again. */
+    /** Discards the tombstone of a row that has been written again. */
     void forget(String table, String key) {
         Tombstone known = byKey.remove(new Key(table, key));
         if (known != null) {
@@ -49,9 +50,9 @@ final class Tombstones {
     }
 
     /**
-     * Forgets what is too old or too many.
+     * Discards tombstones that exceed the age or count limit.
      *
-     * @return the highest version among what was forgotten, or 0
+     * @return the highest version discarded, or 0 if none
      */
     long prune(long nowNanos) {
         long forgotten = 0;

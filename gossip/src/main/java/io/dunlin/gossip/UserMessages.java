@@ -11,17 +11,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user messages of the program that embeds us.
+ * Sends and receives the user messages of the embedding application.
  *
- * <p>A message for all goes in a packet to each, some members at a time. memberlist's own queue lets it ride on gossip, but each member sends
- * a piece only {@link Layer.Membership#retransmitLimit} times: others would have to pass it on, which a program made of memberlist need not
- * do, and most of a large cluster would never hear of it.
+ * <p>A broadcast is sent as one packet per member, in batches. memberlist's own queue piggybacks broadcasts on gossip
+ * instead, but a member transmits each message only {@link Layer.Membership#retransmitLimit} times. Most of a large
+ * cluster would therefore miss the message unless the recipients relayed it, which memberlist applications are not
+ * required to do.
  */
 final class UserMessages implements Layer {
-    /** Messages for all that are on their way; each holds on to its data. */
+    /** The maximum number of broadcasts in progress. Each one retains its payload. */
     static final int MAX_BROADCASTS = 64;
 
-    /** Packets sent at a time: as many as the system surely takes at once. */
+    /** The number of packets per batch, small enough for the operating system to accept at once. */
     private static final int BATCH = 128;
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -30,7 +31,11 @@ final class UserMessages implements Layer {
     private final AtomicInteger broadcasts = new AtomicInteger();
     private @Nullable Membership membership;
 
-    /** @param received gets what others sent; on the protocol's thread */
+    /**
+     * Creates the layer.
+     *
+     * @param received receives incoming user messages, on the protocol thread
+     */
     UserMessages(Consumer<Bytes> received) {
         this.received = received;
     }
@@ -45,7 +50,7 @@ final class UserMessages implements Layer {
         received.accept(Bytes.wrap(data));
     }
 
-    /** Makes room for one more {@link #broadcast}; from any thread. */
+    /** Reserves a slot for one {@link #broadcast}. Returns false if none is free. Thread-safe. */
     boolean reserveBroadcast() {
         if (broadcasts.incrementAndGet() <= MAX_BROADCASTS) {
             return true;
@@ -54,7 +59,7 @@ final class UserMessages implements Layer {
         return false;
     }
 
-    /** Sends to all others that are members now; after {@link #reserveBroadcast}. */
+    /** Sends a message to all other current members. The caller must have called {@link #reserveBroadcast}. */
     void broadcast(Bytes data) {
         if (membership == null) {
             return;

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions that all live members understand, and whether every member, a dead one too, speaks one of them: of memberlist's protocol and of
- * the layer above (delegate). State is exchanged with a peer only if that holds for its members and ours together.
+ * Computes the protocol and delegate versions that all alive members support, and checks that every member, even a dead
+ * one, uses one of them. State is exchanged with a peer only if this holds for both member lists together.
  */
 final class VersionRanges {
     private int protocolMin;
@@ -18,7 +18,7 @@ final class VersionRanges {
 
     private VersionRanges() {}
 
-    /** Null if they fit; else who does not, and why. */
+    /** Returns null if the versions are compatible, or otherwise a description of the incompatible member. */
     static @Nullable String mismatch(List<NodeState> ours, List<NodeState> theirs) {
         var ranges = new VersionRanges();
         ranges.narrow(ours);
@@ -46,19 +46,19 @@ final class VersionRanges {
                 continue;
             }
             if (versions.protocol() < protocolMin || versions.protocol() > protocolMax) {
-                return member.name() + " speaks protocol version " + versions.protocol() + ", not " + protocolMin + ".."
-                        + protocolMax;
+                return member.name() + " uses protocol version " + versions.protocol() + ", expected " + protocolMin
+                        + ".." + protocolMax;
             }
             boolean isDelegateOutside = versions.delegate() < delegateMin || versions.delegate() > delegateMax;
             if (isDelegateOutside && !DelegateVersions.takesAny(versions)) {
-                return member.name() + " speaks delegate version " + versions.delegate() + ", not " + delegateMin + ".."
-                        + delegateMax;
+                return member.name() + " uses delegate version " + versions.delegate() + ", expected " + delegateMin
+                        + ".." + delegateMax;
             }
         }
         return null;
     }
 
-    /** memberlist leaves them out where it knows nothing. */
+    /** Returns whether the versions are set. memberlist omits them when it does not know them. */
     static boolean isKnown(Versions versions) {
         return versions.protocolMax() != 0;
     }

@@ -1,5 +1,6 @@
 /**
- * SWIM membership with Lifeguard (arXiv 1707.00788) that a cluster of Go memberlist agents accepts as one of its own.
+ * SWIM membership with the Lifeguard extensions (arXiv 1707.00788), interoperable with clusters of Go memberlist
+ * agents.
  */
 @NullMarked
 package io.dunlin.gossip;

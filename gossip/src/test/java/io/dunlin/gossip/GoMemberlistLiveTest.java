@@ -291,7 +291,7 @@ class GoMemberlistLiveTest {
         var ours = ours("ours", config -> config.encrypted(KeyRing.of(key(32, 2))));
         assertThat(joined(ours, keyed).errors().getFirst())
                 .contains(keyed.address())
-                .contains("none of our keys opens it");
+                .contains("no installed key can decrypt the message");
         keyed.awaitLog("No installed keys could decrypt the message");
         assertThat(joined(ours, plain).errors().getFirst()).contains("not encrypted");
         plain.awaitLog("Remote state is encrypted and encryption is not configured");

@@ -250,7 +250,7 @@ class GossipTest {
         assertThatThrownBy(() -> Gossip.start(GossipConfig.named("taken").listen(a.address())))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(a.address())
-                .hasMessageContaining("choose another");
+                .hasMessageContaining("choose a different one");
 
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
             if (thread.getName().equals("dunlin-gossip-taken")) {
@@ -290,7 +290,7 @@ class GossipTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> a.broadcast(Bytes.wrap(new byte[1500])))
                 .withMessageContaining("1500 bytes")
-                .withMessageContaining("reliably");
+                .withMessageContaining("sendReliably");
         assertThatIllegalArgumentException().isThrownBy(() -> a.send("a", Bytes.wrap(new byte[1500])));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> a.sendReliably("a", Bytes.wrap(new byte[(20 << 20) + 1])));

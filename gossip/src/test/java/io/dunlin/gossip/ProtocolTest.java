@@ -467,7 +467,7 @@ class ProtocolTest {
         cluster.pass(Duration.ofSeconds(11));
         assertThat(results).singleElement().satisfies(result -> {
             assertThat(result.answered()).isZero();
-            assertThat(result.errors()).singleElement().asString().contains("no answer in time");
+            assertThat(result.errors()).singleElement().asString().contains("timed out waiting for a response");
         });
     }
 }

@@ -209,7 +209,7 @@ final class SimulatedHost implements Clock, Transport {
     public void call(
             InetSocketAddress to, byte[] request, boolean wantsReply, long timeoutNanos, Consumer<CallResult> done) {
         var once = new Once(done);
-        schedule(timeoutNanos, () -> once.accept(new CallResult.Failed("no answer in time")));
+        schedule(timeoutNanos, () -> once.accept(new CallResult.Failed("timed out waiting for a response")));
         stream(to, request, true, peer -> {
             if (!wantsReply) {
                 execute(() -> once.accept(new CallResult.Sent()));

@@ -301,19 +301,19 @@ class TablesTest {
         var table = tables.table("t");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> table.put("k", Bytes.wrap(new byte[TableCodec.MAX_VALUE + 1])))
-                .withMessage("value of 16385 bytes, at most 16384 fit a row");
+                .withMessage("value of 16385 bytes is too long: the maximum is 16384");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> table.put("ö".repeat(129), Bytes.EMPTY))
-                .withMessageStartingWith("key of 258 bytes, at most 256 fit a row");
+                .withMessageStartingWith("key of 258 bytes is too long (the maximum is 256)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> tables.table(""))
                 .withMessageContaining("table name of 0 bytes");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> tables.table("t".repeat(65)))
-                .withMessageContaining("table name of 65 bytes, 1 to 64");
+                .withMessageContaining("table name of 65 bytes (expected 1 to 64)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> cluster.start("n".repeat(256)))
-                .withMessageContaining("name of 256 bytes, 1 to 255");
+                .withMessageContaining("name of 256 bytes (expected 1 to 255)");
     }
 
     @Test

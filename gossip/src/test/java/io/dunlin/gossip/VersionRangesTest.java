@@ -31,13 +31,13 @@ class VersionRangesTest {
     @Test
     void aDelegateVersionThatWeDoNotSpeakIsRefused() {
         assertThat(VersionRanges.mismatch(OURS, List.of(member("serf", State.ALIVE, 1, 5, 2, 2, 5, 5))))
-                .isEqualTo("serf speaks delegate version 5, not 2..0");
+                .isEqualTo("serf uses delegate version 5, expected 2..0");
     }
 
     @Test
     void aNewcomerThatDoesNotUnderstandUsIsRefused() {
         assertThat(VersionRanges.mismatch(OURS, List.of(member("a", State.ALIVE, 3, 5, 3, 0, 0, 0))))
-                .isEqualTo("me speaks protocol version 2, not 3..5");
+                .isEqualTo("me uses protocol version 2, expected 3..5");
     }
 
     @Test
@@ -45,7 +45,7 @@ class VersionRangesTest {
         assertThat(VersionRanges.mismatch(OURS, List.of(member("a", State.DEAD, 4, 5, 4, 0, 0, 0))))
                 .isNull();
         assertThat(VersionRanges.mismatch(OURS, List.of(member("a", State.DEAD, 1, 9, 9, 0, 0, 0))))
-                .isEqualTo("a speaks protocol version 9, not 1..5");
+                .isEqualTo("a uses protocol version 9, expected 1..5");
     }
 
     @Test

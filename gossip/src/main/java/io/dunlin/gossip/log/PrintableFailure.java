@@ -3,11 +3,14 @@ package io.dunlin.gossip.log;
 import io.dunlin.gossip.wire.PrintableText;
 import org.jspecify.annotations.Nullable;
 
-/** Stands in a log for a failure whose message, or that of a cause, has something in it that is not to be printed. */
+/**
+ * A substitute for logging an exception whose message, or the message of one of its causes, contains unprintable
+ * characters.
+ */
 final class PrintableFailure extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** Causes may go round in a circle. */
+    /** The maximum length of the cause chain to follow, because the chain may be cyclic. */
     private static final int MOST_CAUSES = 16;
 
     private PrintableFailure(String text, StackTraceElement[] stack, @Nullable Throwable cause) {
@@ -15,7 +18,7 @@ final class PrintableFailure extends Exception {
         setStackTrace(stack);
     }
 
-    /** Returns the failure itself if all of it can be printed. */
+    /** Returns a sanitized copy of {@code failure}, or {@code failure} itself if all its messages are printable. */
     static Throwable of(Throwable failure) {
         int causes = 0;
         boolean isPrintable = true;
@@ -26,7 +29,7 @@ final class PrintableFailure extends Exception {
         return isPrintable ? failure : copy(failure, causes);
     }
 
-    /** What was added while resources were closed is left out. */
+    /** Copies an exception and its causes with sanitized messages. Suppressed exceptions are omitted. */
     private static PrintableFailure copy(Throwable failure, int causes) {
         Throwable cause = causes > 1 ? failure.getCause() : null;
         return new PrintableFailure(
@@ -39,7 +42,7 @@ final class PrintableFailure extends Exception {
         return PrintableText.of(text).equals(text);
     }
 
-    /** The first line of a stack, which begins with the kind of the failure it stands for. */
+    /** Returns the first line of the stack trace, which starts with the class name of the original exception. */
     @Override
     @SuppressWarnings("OverrideThrowableToString")
     public String toString() {

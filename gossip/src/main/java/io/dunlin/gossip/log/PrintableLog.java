@@ -6,10 +6,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What members and nodes log by. Much of it are names and reasons that come from other machines and from files, so everything is made {@linkplain
- * PrintableText printable} here, whoever embeds them and wherever the log goes.
+ * The logger used by members and nodes. Many logged values come from other machines or from files, so every value is
+ * made {@linkplain PrintableText printable} here, regardless of the embedding application and the logging backend.
  *
- * <p>Messages are SLF4J's: {@code {}} stands for the next value, and a failure may come last.
+ * <p>Messages use the SLF4J format: {@code {}} is a placeholder for the next value, and the last value may be an
+ * exception.
  */
 public final class PrintableLog {
     private final Logger log;
@@ -18,7 +19,7 @@ public final class PrintableLog {
         this.log = log;
     }
 
-    /** The logger of that name, by which programs configure it. */
+    /** Returns a logger with the given SLF4J logger name. */
     public static PrintableLog of(String name) {
         return new PrintableLog(LoggerFactory.getLogger(name));
     }

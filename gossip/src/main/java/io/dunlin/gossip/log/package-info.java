@@ -1,4 +1,4 @@
-/** The log, for members and for nodes: whatever other machines say is made printable on its way there. */
+/** Logging for members and nodes, which sanitizes text received from other machines before it is logged. */
 @NullMarked
 package io.dunlin.gossip.log;
 

@@ -14,15 +14,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A UDP and a TCP socket bound to one address and the same port. */
 record BoundPorts(DatagramChannel packets, ServerSocketChannel streams, InetSocketAddress address) {
-    /** What the system may hold until it is read: 1,400 full packets. It gives less if its own limit is lower. */
+    /**
+     * The requested UDP receive buffer size, enough for 1,400 full packets. The operating system may impose a lower
+     * limit.
+     */
     static final int RECEIVE_BUFFER = 2 << 20;
 
     private static final int BACKLOG = 128;
 
-    /** A port that is free for UDP is nearly always free for TCP too. */
+    /** The number of attempts to find a free port. A port that is free for UDP is nearly always free for TCP too. */
     private static final int TRIES = 16;
 
-    /** @param listen port 0: one that is free for both */
+    /**
+     * Binds both sockets.
+     *
+     * @param listen the address to bind; port 0 selects a port that is free for both protocols
+     */
     static BoundPorts open(InetSocketAddress listen) throws IOException {
         for (int attempt = 1; ; attempt++) {
             DatagramChannel packets = bindPackets(listen);
@@ -64,7 +71,10 @@ record BoundPorts(DatagramChannel packets, ServerSocketChannel streams, InetSock
         }
     }
 
-    /** The address's own family; null for both: {@code ::} takes IPv4 too. */
+    /**
+     * Returns the protocol family of an address, or null for the dual-stack wildcard {@code ::}, which also accepts
+     * IPv4.
+     */
     private static @Nullable StandardProtocolFamily family(InetSocketAddress address) {
         InetAddress ip = address.getAddress();
         if (ip instanceof Inet4Address) {
@@ -76,8 +86,8 @@ record BoundPorts(DatagramChannel packets, ServerSocketChannel streams, InetSock
     private static IOException refused(InetSocketAddress address, String protocol, Exception cause) {
         String todo = cause instanceof BindException
                         && String.valueOf(cause.getMessage()).contains("in use")
-                ? "another program has that port; choose another one, or 0 for any"
-                : "it must be an address of this host, and the port one that this user may bind";
+                ? "another program is using the port; choose a different one, or 0 for any free port"
+                : "the address must belong to this host, and this user must be allowed to bind the port";
         return new IOException(
                 "gossip cannot listen on " + HostPort.text(address) + " (" + protocol + "): " + cause.getMessage()
                         + ": " + todo,

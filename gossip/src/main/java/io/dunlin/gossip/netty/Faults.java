@@ -6,8 +6,9 @@ import io.netty.util.concurrent.Ticker;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Failures of our own over something that came, which should not be: each is counted, and one in a minute is logged with all there is to
- * know, for whoever found out how to cause them may do so at any rate. Event loop alone.
+ * Reports unexpected exceptions thrown while handling received data. Every one is counted, but only one per minute is
+ * logged with its stack trace, because an attacker might be able to trigger them at any rate. Confined to the event
+ * loop.
  */
 final class Faults {
     private static final PrintableLog LOG = PrintableLog.of(NettyTransport.class.getName());
@@ -28,7 +29,7 @@ final class Faults {
         long now = ticker.nanoTime();
         if (now - quietUntil >= 0) {
             quietUntil = now + QUIET_NANOS;
-            LOG.error("gossip failed over {} that came: please report it", over, failure);
+            LOG.error("gossip failed while handling {} from a peer: please report this bug", over, failure);
         }
     }
 }

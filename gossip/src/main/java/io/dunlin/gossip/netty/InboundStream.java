@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that a peer opened: one message comes, perhaps one goes back, and it is closed. All of that has to happen before a deadline,
- * which no byte puts off.
+ * A stream opened by a peer. It carries one request and at most one response, and is then closed. The whole exchange
+ * has a fixed deadline, which incoming data does not extend.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails shows in the channel's end, or in the listener
+@SuppressWarnings("FutureReturnValueIgnored") // failures are observed when the channel closes, or in the write listener
 final class InboundStream extends ChannelInboundHandlerAdapter implements PeerStreams.Stream, StreamMemory {
     private final SocketChannel channel;
     private final InetSocketAddress peer;
@@ -38,10 +38,10 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
     private int answerLength;
 
     /**
-     * A stream that was accepted and is to be read.
+     * Creates the handler for an accepted stream.
      *
-     * @param streams takes it in; memory for its message comes from there
-     * @param answers memory for what it is answered
+     * @param streams the registry that admits the stream and provides memory for its request
+     * @param answers the memory budget for the response
      */
     InboundStream(
             SocketChannel channel,
@@ -143,7 +143,7 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
         byte[] answer = receiver.call(peer, message);
         if (answer == null) {
             context.close();
-        } else if (!answers.take(answer.length)) { // who does not read keeps it until the deadline
+        } else if (!answers.take(answer.length)) { // a peer that does not read holds this memory until the deadline
             refuse(TransportCounter.STREAMS_REFUSED_NO_MEMORY);
         } else {
             answerLength = answer.length;
@@ -159,11 +159,11 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
     private void refuse(TransportCounter reason) {
         isRefused = true;
         counters.increment(reason);
-        collector.release(); // at once: somebody may be waiting for it
+        collector.release(); // release immediately, because another stream may be waiting for the memory
         channel.close();
     }
 
-    /** The stream is closed, whoever did it. */
+    /** Releases the stream's resources after either side has closed it. */
     void closed() {
         if (deadline != null) {
             deadline.cancel(false);
@@ -178,7 +178,7 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-        if (!(failure instanceof IOException)) { // which is the peer's doing
+        if (!(failure instanceof IOException)) { // I/O errors are caused by the peer
             faults.report("a stream", failure);
         }
         context.close();

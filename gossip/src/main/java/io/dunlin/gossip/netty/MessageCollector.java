@@ -6,11 +6,12 @@ import java.util.Arrays;
 import java.util.function.IntFunction;
 
 /**
- * Gathers the bytes of a stream until its message is whole. Memory is taken as bytes come, not as lengths are claimed: at most twice what
- * the peer has sent. Whatever fails meanwhile, {@link #release} gives all of it back. Event loop alone.
+ * Accumulates the bytes of a stream until its message is complete. Memory is reserved according to the bytes received,
+ * not the declared length, and never exceeds twice what the peer has sent. {@link #release} frees all of it, even after
+ * a failure. Confined to the event loop.
  */
 final class MessageCollector {
-    /** Longer than any message the framer lets through. */
+    /** An upper bound on the message size that exceeds any length the framer accepts. */
     static final int MAX_MESSAGE = 48 << 20;
 
     private static final int FIRST_CAPACITY = 2048;
@@ -24,7 +25,7 @@ final class MessageCollector {
     private int length;
     private int messageLength = Framer.INCOMPLETE;
 
-    /** How the message stands after some bytes. */
+    /** The state of the message after bytes have been added. */
     enum Progress {
         INCOMPLETE,
         WHOLE,
@@ -37,14 +38,21 @@ final class MessageCollector {
         this(framer, memory, byte[]::new);
     }
 
-    /** @param arrays makes them, of a given length; may fail for want of memory */
+    /**
+     * Creates a collector with a custom allocator.
+     *
+     * @param arrays allocates an array of the given length; may throw if memory is exhausted
+     */
     MessageCollector(Framer framer, StreamMemory memory, IntFunction<byte[]> arrays) {
         this.framer = framer;
         this.memory = memory;
         this.arrays = arrays;
     }
 
-    /** Takes all of {@code input}, which stays the caller's. The length is read first, where the message begins with one: it says what is needed. */
+    /**
+     * Consumes {@code input}, which the caller still owns. The start of the message is read first, because its length
+     * prefix, if any, determines how much memory is needed.
+     */
     Progress add(ByteBuf input) {
         Progress progress = Progress.INCOMPLETE;
         while (progress == Progress.INCOMPLETE && input.isReadable()) {
@@ -73,7 +81,7 @@ final class MessageCollector {
             return Progress.TOO_LONG;
         }
         if (messageLength > length && !memory.canEverHold(messageLength)) {
-            return Progress.NO_MEMORY; // before others have to make room for a message that will not be whole
+            return Progress.NO_MEMORY; // fail before other streams are evicted for a message that can never fit
         }
         return messageLength >= 0 && messageLength <= length ? Progress.WHOLE : Progress.INCOMPLETE;
     }
@@ -84,7 +92,8 @@ final class MessageCollector {
         }
         int most = Math.max(needed, messageLength < 0 ? MAX_MESSAGE : messageLength);
         int capacity = Math.clamp(2L * bytes.length, Math.min(most, Math.max(needed, FIRST_CAPACITY)), most);
-        long more = capacity <= FIRST_CAPACITY ? 0 : capacity - taken; // the first bytes are nobody's concern
+        // the initial buffer is not charged to the budget
+        long more = capacity <= FIRST_CAPACITY ? 0 : capacity - taken;
         if (!memory.take(more)) {
             return false;
         }
@@ -95,27 +104,29 @@ final class MessageCollector {
         return true;
     }
 
-    /** The whole message, which is not to be changed; what follows it on the stream is nobody's. */
+    /**
+     * Returns the complete message, which the caller must not modify. Bytes that follow it on the stream are ignored.
+     */
     byte[] message() {
         return messageLength == bytes.length ? bytes : Arrays.copyOf(bytes, messageLength);
     }
 
-    /** Bytes of memory that it has. */
+    /** Returns the reserved memory, in bytes. */
     long taken() {
         return taken;
     }
 
-    /** Bytes of memory that it will need, as far as that is known. */
+    /** Returns the memory that the message is known to need, in bytes. */
     long needed() {
         return Math.max(taken, messageLength);
     }
 
-    /** Bytes that came so far. */
+    /** Returns the number of bytes received so far. */
     int length() {
         return length;
     }
 
-    /** Gives its memory back; nothing is added afterwards. */
+    /** Releases the reserved memory. No bytes may be added afterwards. */
     void release() {
         memory.giveBack(taken);
         taken = 0;

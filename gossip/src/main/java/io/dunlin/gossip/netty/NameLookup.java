@@ -9,18 +9,25 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Finds hosts' addresses. The JDK's look-up blocks, in native code and for as long as the name servers let it: so each runs on a platform
- * thread of its own, of which there are no more than calls under way.
+ * Resolves host names asynchronously. The JDK's resolver blocks in native code for as long as the DNS servers take, so
+ * each lookup runs on its own platform thread. There are no more threads than calls in progress.
  */
 final class NameLookup {
     private final Class<? extends InetAddress> preferred;
 
-    /** @param own addresses of the same family are preferred: packets will have to go there too */
+    /**
+     * Creates a resolver.
+     *
+     * @param own the local address. Addresses of the same family are preferred, because UDP packets must reach them too
+     */
     NameLookup(InetAddress own) {
         this.preferred = own.getClass();
     }
 
-    /** Runs one of {@code found} and {@code failed} on {@code executor}; perhaps long after anybody waits for it. */
+    /**
+     * Resolves {@code name} and runs either {@code found} or {@code failed} on {@code executor}, possibly long after
+     * the caller has timed out.
+     */
     void find(
             InetSocketAddress name,
             Executor executor,
@@ -41,7 +48,7 @@ final class NameLookup {
             try {
                 executor.execute(tell);
             } catch (RejectedExecutionException e) {
-                // nobody waits any more
+                // the event loop has shut down, so the result is not needed
             }
         });
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The time of an event loop, whose thread is the protocol's. Tasks given when the loop has ended, or that wait then, never run; what a task
- * throws goes no further than Netty's log.
+ * A clock backed by a Netty event loop, whose thread is the protocol thread. Tasks that are pending or submitted when
+ * the loop has shut down never run. Exceptions thrown by tasks are logged by Netty and not propagated.
  */
 public final class NettyClock implements Clock {
     private static final Timer NEVER = () -> {};
@@ -18,8 +18,10 @@ public final class NettyClock implements Clock {
     private final LongSupplier currentTimeMillis;
 
     /**
-     * @param nanoTime monotonic
-     * @param currentTimeMillis of the wall
+     * Creates a clock for {@code loop}.
+     *
+     * @param nanoTime the source of monotonic time
+     * @param currentTimeMillis the source of wall-clock time
      */
     public NettyClock(EventLoop loop, LongSupplier nanoTime, LongSupplier currentTimeMillis) {
         this.loop = loop;
@@ -42,7 +44,7 @@ public final class NettyClock implements Clock {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
-            // the loop has ended, and with it the protocol
+            // the event loop has shut down, and so has the protocol
         }
     }
 

@@ -27,19 +27,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packets by UDP and streams by TCP, on one address and port, all on one event loop: its thread is the protocol's. Whatever peers do, it
- * holds no more than {@value #MAX_INBOUND_STREAMS} of their streams, {@value #MAX_STREAMS_OF_ONE} of one address, a small share of the heap
- * ({@link StreamLimits}) and no stream longer than its deadline; what it refuses it counts. {@link PeerStreams} says who gives way to whom.
+ * A transport that carries packets over UDP and streams over TCP on one address and port. It runs on a single event
+ * loop, whose thread is the protocol thread. Regardless of what peers do, it holds at most
+ * {@value #MAX_INBOUND_STREAMS} inbound streams, {@value #MAX_STREAMS_OF_ONE} per IP address, and a small share of the
+ * heap ({@link StreamLimits}). No stream outlives its deadline, and every rejection is counted. {@link PeerStreams}
+ * decides which streams are evicted.
  *
- * <p>The sockets are opened before Netty gets them: so {@link #start} binds at once, though it runs on the event loop, on which Netty would
- * bind later.
+ * <p>The sockets are bound before they are handed to Netty. This lets {@link #start} bind synchronously although it
+ * runs on the event loop, where Netty would defer the bind.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails shows in the channel's end, or in the listener
+@SuppressWarnings("FutureReturnValueIgnored") // failures are observed when the channel closes, or in the write listener
 public final class NettyTransport implements Transport {
-    /** As many push/pulls as memberlist serves at once. */
+    /** The maximum number of inbound streams, equal to memberlist's limit on concurrent push/pull exchanges. */
     static final int MAX_INBOUND_STREAMS = 128;
 
-    /** Of one IP address, so that one host alone cannot keep the others out. */
+    /** The maximum number of inbound streams per IP address, so that a single host cannot lock out the others. */
     static final int MAX_STREAMS_OF_ONE = 48;
 
     static final int MAX_OUTBOUND_CALLS = 128;
@@ -47,16 +49,28 @@ public final class NettyTransport implements Transport {
     /** The largest UDP datagram. */
     private static final int MAX_PACKET = 65_535;
 
-    /** Read from the socket at each turn, as many as Netty reads of other channels: one at a time a flood fills the socket's buffer. */
+    /**
+     * The maximum number of packets read per event loop iteration, matching Netty's default for other channels. Reading
+     * one at a time would let a flood fill the socket buffer.
+     */
     private static final int PACKETS_AT_ONCE = 16;
 
-    /** Read from a peer's stream at each turn: enough for most messages. Whoever sends without end is not to hold up packets. */
+    /**
+     * The maximum number of reads from one stream per event loop iteration. This is enough for most messages, and keeps
+     * a continuous sender from delaying packets.
+     */
     private static final int READS_AT_ONCE = 4;
 
-    /** Packets that wait for the system to take them; beyond that they are lost, as they may be on their way. */
+    /**
+     * The maximum size of the outgoing packet queue, in bytes. Further packets are dropped, which the protocol
+     * tolerates like any other loss.
+     */
     private static final int MAX_WAITING_PACKET_BYTES = 256 << 10;
 
-    /** After the system could not accept a stream (no descriptors): trying again at once would only burn time. */
+    /**
+     * The delay after a failed accept, for example when file descriptors are exhausted. Retrying immediately would only
+     * waste CPU time.
+     */
     private static final long ACCEPT_PAUSE_MILLIS = 1000;
 
     private final EventLoop loop;
@@ -75,11 +89,13 @@ public final class NettyTransport implements Transport {
     private boolean isClosed;
 
     /**
-     * @param loop the protocol's, which outlives this
-     * @param listen resolved; port 0: one that is free for UDP and TCP
-     * @param streamTimeout how long a peer's stream may take, all of it
-     * @param counters this transport's alone
-     * @param maxHeap the most memory that the process may have, in bytes: what streams may hold follows it
+     * Creates a transport that is not yet bound.
+     *
+     * @param loop the protocol's event loop, which must outlive this transport
+     * @param listen the resolved address to bind; port 0 selects a port that is free for both UDP and TCP
+     * @param streamTimeout the maximum total duration of an inbound stream
+     * @param counters the counters to update, which must not be shared with another transport
+     * @param maxHeap the maximum heap size of the process in bytes, which determines the memory limits for streams
      */
     public NettyTransport(
             EventLoop loop,
@@ -157,10 +173,10 @@ public final class NettyTransport implements Transport {
         channel.pipeline().addLast(call);
         boolean isOneTooMany = calls.size() > MAX_OUTBOUND_CALLS;
         loop.register(channel).addListener(registered -> {
-            // later, so that no caller is told before its call has returned
+            // deferred, so that the callback never runs before call() has returned
             loop.execute(() -> {
                 if (isOneTooMany) {
-                    call.fail("not called: " + MAX_OUTBOUND_CALLS + " calls are under way");
+                    call.fail("too many concurrent calls: " + MAX_OUTBOUND_CALLS + " are already in progress");
                 } else {
                     call.start(names, timeoutNanos);
                 }
@@ -168,7 +184,7 @@ public final class NettyTransport implements Transport {
         });
     }
 
-    /** On the event loop. */
+    /** Closes the sockets and fails all pending calls. Must be called on the event loop. */
     @Override
     public void close() {
         if (isClosed) {
@@ -185,17 +201,17 @@ public final class NettyTransport implements Transport {
         new ArrayList<>(calls).forEach(call -> call.fail("closed"));
     }
 
-    /** Bytes that streams hold at the moment; event loop alone. */
+    /** Returns the memory currently reserved by streams, in bytes. Must be called on the event loop. */
     long bytesHeld() {
         return inbound.bytes() + answers.taken();
     }
 
-    /** Streams of peers, and calls; event loop alone. */
+    /** Returns the number of open inbound and outbound streams. Must be called on the event loop. */
     int openStreams() {
         return accepted.size() + calls.size();
     }
 
-    /** Hands packets on. */
+    /** Passes received packets to the receiver. */
     private final class Packets extends ChannelInboundHandlerAdapter {
         private final Receiver receiver;
 
@@ -224,7 +240,7 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    /** Takes the streams that peers open, as long as {@link PeerStreams} has a place for them. */
+    /** Accepts inbound streams, subject to the limits of {@link PeerStreams}. */
     private final class Acceptor extends ChannelInboundHandlerAdapter {
         private final Receiver receiver;
 
@@ -236,7 +252,7 @@ public final class NettyTransport implements Transport {
         public void channelRead(ChannelHandlerContext context, Object read) {
             var stream = (SocketChannel) read;
             InetSocketAddress peer = stream.remoteAddress();
-            if (peer == null) { // gone already
+            if (peer == null) { // the peer has already disconnected
                 counters.increment(TransportCounter.STREAMS_BROKEN);
                 stream.unsafe().closeForcibly();
                 return;

@@ -14,8 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A stream that this member opens: one message goes, perhaps one comes back. Whatever ends it, the caller is told once. */
-@SuppressWarnings("FutureReturnValueIgnored") // what fails shows in the channel's end, or in the listener
+/**
+ * A stream opened by this member. It carries one request and at most one response. The caller is notified exactly once,
+ * however the call ends.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // failures are observed when the channel closes, or in the write listener
 final class OutboundCall extends ChannelInboundHandlerAdapter {
     private final InetSocketAddress to;
     private final byte[] request;
@@ -27,8 +30,10 @@ final class OutboundCall extends ChannelInboundHandlerAdapter {
     private boolean isDone;
 
     /**
-     * @param reply gathers the answer; null if none is wanted
-     * @param done told once
+     * Creates a call that has not yet connected.
+     *
+     * @param reply collects the response; null if no response is expected
+     * @param done receives the result exactly once
      */
     OutboundCall(
             InetSocketAddress to,
@@ -45,12 +50,13 @@ final class OutboundCall extends ChannelInboundHandlerAdapter {
         this.done = done;
     }
 
-    /** Connects and sends; the channel is registered. A name is looked up first. */
+    /** Resolves the host name if necessary, connects, and sends the request. The channel must already be registered. */
     void start(NameLookup names, long timeoutNanos) {
         if (isDone) {
             return;
         }
-        deadline = channel.eventLoop().schedule(() -> fail("no answer in time"), timeoutNanos, TimeUnit.NANOSECONDS);
+        deadline = channel.eventLoop()
+                .schedule(() -> fail("timed out waiting for a response"), timeoutNanos, TimeUnit.NANOSECONDS);
         if (to.isUnresolved()) {
             names.find(to, channel.eventLoop(), this::connect, failure -> fail("unknown host"));
         } else {
@@ -101,9 +107,9 @@ final class OutboundCall extends ChannelInboundHandlerAdapter {
         switch (reply.add(input)) {
             case INCOMPLETE -> {}
             case WHOLE -> finish(new CallResult.Reply(Bytes.wrap(reply.message())));
-            case MALFORMED -> fail("its answer is no message");
-            case TOO_LONG -> fail("its answer is longer than allowed");
-            case NO_MEMORY -> fail("all streams together hold as much as allowed");
+            case MALFORMED -> fail("the response is malformed");
+            case TOO_LONG -> fail("the response exceeds the maximum length");
+            case NO_MEMORY -> fail("the memory limit for streams is reached");
         }
     }
 
@@ -111,16 +117,16 @@ final class OutboundCall extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext context) {
         fail(
                 reply == null || reply.length() == 0
-                        ? "closed by the peer without an answer"
-                        : "closed by the peer after " + reply.length() + " bytes of its answer");
+                        ? "closed by the peer without a response"
+                        : "closed by the peer after " + reply.length() + " bytes of the response");
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-        fail("broken: " + reason(failure));
+        fail("connection failed: " + reason(failure));
     }
 
-    /** Ends it, if it has not ended yet. */
+    /** Fails the call, unless it has already completed. */
     void fail(String why) {
         if (!isDone) {
             counters.increment(TransportCounter.CALLS_FAILED);
@@ -140,7 +146,10 @@ final class OutboundCall extends ChannelInboundHandlerAdapter {
         done.accept(result);
     }
 
-    /** Netty puts the address, which is said already, behind the system's words; they are the cause's. */
+    /**
+     * Returns the operating system's error message. It is taken from the cause, because Netty appends the address,
+     * which the caller already reports.
+     */
     private static String reason(Throwable failure) {
         Throwable own = failure.getCause() == null ? failure : failure.getCause();
         String message = own.getMessage();

@@ -9,15 +9,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams that peers have opened, and who has to go when there is no room for one more, or for more bytes. A stranger can hold as many streams as
- * it likes and finish none, so a newcomer is not refused merely because all places are taken: an address gives way to one that has less than half as
- * much, and what has stood unfinished for {@value #GRACE_SECONDS} s to one that has no more. Members send their messages at once, and finish. When many
- * of them come at a time they have about as much each, so those that were first finish first.
+ * Tracks inbound streams, and decides which one to evict when stream slots or memory run out. An attacker could open
+ * many streams and never complete them, so a new stream is not rejected merely because all slots are taken. A stream is
+ * evicted in favor of an address that uses less than half as much as its own address does. A stream that has been
+ * incomplete for {@value #GRACE_SECONDS} s is evicted in favor of any address that uses no more. Genuine members send
+ * their messages promptly. When many connect at once, each uses about the same amount, so they are served in arrival
+ * order.
  *
- * <p>Event loop alone.
+ * <p>Confined to the event loop.
  */
 final class PeerStreams {
-    /** Longer than a member needs for its message, also on a slow way. */
+    /**
+     * The time after which an incomplete stream is overdue. A member needs less to send its message, even over a slow
+     * link.
+     */
     static final int GRACE_SECONDS = 2;
 
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(GRACE_SECONDS);
@@ -25,31 +30,31 @@ final class PeerStreams {
     private final int mostStreams;
     private final int mostOfOne;
     private final long mostBytes;
-    private final List<Stream> streams = new ArrayList<>(); // the oldest first
+    private final List<Stream> streams = new ArrayList<>(); // oldest first
     private long bytes;
 
-    /** A stream, as far as it matters here. */
+    /** The view of a stream that the eviction policy needs. */
     interface Stream {
         InetAddress peer();
 
         long openedNanos();
 
-        /** Bytes of its message, for which there was {@link #take room}. */
+        /** Returns the memory {@linkplain #take reserved} for the stream's message, in bytes. */
         long held();
 
-        /** Bytes that its message will take when it is whole, as far as that is known. */
+        /** Returns the memory that the complete message is known to need, in bytes. */
         long needed();
 
-        /** Closes it, for want of places or of memory. It gives its bytes back at once. */
+        /** Closes the stream to free a slot or memory. The stream must release its memory immediately. */
         void giveWay(boolean forMemory);
     }
 
     /**
-     * Sets the limits.
+     * Creates a registry with the given limits.
      *
-     * @param mostStreams at once
-     * @param mostOfOne of them from one IP address
-     * @param mostBytes of all messages that are not whole yet
+     * @param mostStreams the maximum number of concurrent streams
+     * @param mostOfOne the maximum number of concurrent streams per IP address
+     * @param mostBytes the maximum total size of incomplete messages, in bytes
      */
     PeerStreams(int mostStreams, int mostOfOne, long mostBytes) {
         this.mostStreams = mostStreams;
@@ -57,7 +62,7 @@ final class PeerStreams {
         this.mostBytes = mostBytes;
     }
 
-    /** Takes a new stream in, if necessary in place of another; false if it has to be refused. */
+    /** Admits a new stream, evicting another if necessary. Returns false if the stream must be rejected. */
     boolean add(Stream stream, long now) {
         long ofOne = streams.stream()
                 .filter(other -> other.peer().equals(stream.peer()))
@@ -72,7 +77,7 @@ final class PeerStreams {
         return true;
     }
 
-    /** Its place is free again; harmless if it was before. */
+    /** Frees the slot of a stream. Idempotent. */
     void remove(Stream stream) {
         streams.remove(stream);
     }
@@ -81,7 +86,10 @@ final class PeerStreams {
         return bytes <= mostBytes;
     }
 
-    /** Takes memory for more of a stream's message, if necessary from others; false if there is none for it, and nothing was taken. */
+    /**
+     * Reserves more memory for a stream's message, evicting other streams if necessary. Returns false, and reserves
+     * nothing, if that is not possible.
+     */
     boolean take(Stream stream, long more, long now) {
         while (more > mostBytes - bytes) {
             long needed = Math.max(stream.held() + more, stream.needed());
@@ -114,7 +122,7 @@ final class PeerStreams {
         return true;
     }
 
-    /** The oldest stream of a peer that holds all its places, if its time is over. */
+    /** Returns the oldest stream of a peer if that stream is overdue, or otherwise null. */
     private @Nullable Stream oldest(InetAddress peer, long now) {
         for (Stream stream : streams) {
             if (stream.peer().equals(peer)) {
@@ -125,12 +133,13 @@ final class PeerStreams {
     }
 
     /**
-     * Finds the oldest stream of the address that has the most; null if {@code asking} has no better claim than anybody.
+     * Returns the oldest evictable stream of the address with the highest usage, or null if no stream may be evicted
+     * for {@code asking}.
      *
-     * @param own what {@code asking} would have
-     * @param forMemory whether that is memory, and not a place
+     * @param own the amount that {@code asking} would use
+     * @param forMemory true if usage is measured in bytes, false if in slots
      */
-    @SuppressWarnings("ReferenceEquality") // a stream is an identity
+    @SuppressWarnings("ReferenceEquality") // streams are compared by identity
     private @Nullable Stream lessDeserving(Stream asking, long own, boolean forMemory, long now) {
         Map<InetAddress, Long> totals = new HashMap<>();
         for (Stream stream : streams) {

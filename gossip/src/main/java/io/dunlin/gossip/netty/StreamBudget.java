@@ -1,6 +1,6 @@
 package io.dunlin.gossip.netty;
 
-/** The bytes that several streams may hold together: who comes first is served first. Event loop alone. */
+/** A memory budget shared by several streams, on a first-come, first-served basis. Confined to the event loop. */
 final class StreamBudget implements StreamMemory {
     private final long limit;
     private long taken;

@@ -1,17 +1,18 @@
 package io.dunlin.gossip.netty;
 
 /**
- * How much memory the streams of a transport may take. Nobody has shown a key before a message is whole, so unfinished messages of peers have a small
- * share of the heap for themselves: whatever strangers send, there is room for the rest.
+ * The memory limits for the streams of a transport. A peer is unauthenticated until its message is complete, so
+ * incomplete inbound messages are confined to their own small share of the heap. Unauthenticated peers therefore cannot
+ * exhaust the memory needed for anything else.
  *
- * @param unfinished bytes of messages that peers have begun to send
- * @param calls bytes of answers: those that peers are to read, and those to this member's own calls
+ * @param unfinished the limit for incomplete inbound messages, in bytes
+ * @param calls the limit for responses, both those sent to peers and those received for this member's calls, in bytes
  */
 record StreamLimits(long unfinished, long calls) {
     private static final int UNFINISHED_SHARE = 20;
     private static final int CALLS_SHARE = 8;
 
-    /** Enough for whatever is sent at once; a larger heap is for other things. */
+    /** The cap on each limit, in bytes. This covers any realistic concurrent traffic, however large the heap is. */
     private static final long MOST = 96L << 20;
 
     static StreamLimits ofHeap(long maxHeap) {

@@ -1,11 +1,11 @@
 package io.dunlin.gossip.netty;
 
-/** Where a message takes its memory from. Event loop alone. */
+/** The budget from which a stream reserves memory for its message. Confined to the event loop. */
 interface StreamMemory {
-    /** Whether so much could be had if nobody else had any. */
+    /** Returns whether {@code bytes} would fit if no other stream held any memory. */
     boolean canEverHold(long bytes);
 
-    /** Takes so much, and says whether there was as much; if not, nothing is taken. */
+    /** Reserves {@code bytes}. Returns false, and reserves nothing, if they are not available. */
     boolean take(long bytes);
 
     void giveBack(long bytes);

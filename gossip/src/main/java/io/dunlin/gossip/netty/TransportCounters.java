@@ -6,15 +6,18 @@ import java.lang.invoke.VarHandle;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** What a transport counted. Written on its event loop alone, read by any thread: opaque accesses, so that a reader sees whole numbers. */
-@SuppressWarnings("EnumOrdinal") // append only, and an array is the fastest map there is
+/**
+ * The counters of a transport. Written only on the transport's event loop, and readable from any thread. Opaque
+ * accesses keep readers from seeing torn values.
+ */
+@SuppressWarnings("EnumOrdinal") // constants are only appended, and an array is the fastest map
 public final class TransportCounters {
     private static final VarHandle CELL = MethodHandles.arrayElementVarHandle(long[].class);
     private static final TransportCounter[] COUNTERS = TransportCounter.values();
 
     private final long[] counts = new long[COUNTERS.length];
 
-    /** All zero. */
+    /** Creates counters that are all zero. */
     public TransportCounters() {}
 
     void increment(TransportCounter counter) {
@@ -22,16 +25,16 @@ public final class TransportCounters {
     }
 
     void add(TransportCounter counter, long amount) {
-        long before = counts[counter.ordinal()]; // plain: only this thread writes it
+        long before = counts[counter.ordinal()]; // a plain read is safe, because this thread is the only writer
         CELL.setOpaque(counts, counter.ordinal(), before + amount);
     }
 
-    /** Any thread. */
+    /** Returns the value of a counter. Thread-safe. */
     public long get(TransportCounter counter) {
         return (long) CELL.getOpaque(counts, counter.ordinal());
     }
 
-    /** Each counter. Any thread. */
+    /** Returns the values of all counters. Thread-safe. */
     public Map<TransportCounter, Long> snapshot() {
         var snapshot = new EnumMap<TransportCounter, Long>(TransportCounter.class);
         for (TransportCounter counter : COUNTERS) {

@@ -1,4 +1,7 @@
-/** The {@link io.dunlin.gossip.transport.Clock} and the {@link io.dunlin.gossip.transport.Transport} of a real host, on one of Netty's event loops. */
+/**
+ * The production implementations of {@link io.dunlin.gossip.transport.Clock} and
+ * {@link io.dunlin.gossip.transport.Transport}, which run on a Netty event loop.
+ */
 @NullMarked
 package io.dunlin.gossip.netty;
 

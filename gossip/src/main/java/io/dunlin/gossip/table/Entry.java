@@ -4,10 +4,10 @@ import io.dunlin.gossip.wire.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last change of a row by its owner.
+ * The latest change to a row by its owner.
  *
- * @param version the change's place among all changes of its owner, in all tables; from 1
- * @param value null: the row was removed
+ * @param version the sequence number of the change among all of the owner's changes in all tables, starting at 1
+ * @param value the new value, or null if the row was removed
  */
 public record Entry(
         String table, String key, long version, @Nullable Bytes value) {}

@@ -1,18 +1,19 @@
 package io.dunlin.gossip.table;
 
 /**
- * How much its sender knows of one owner's rows.
+ * A summary of the sender's replica of one owner's rows.
  *
- * @param version all changes up to it
- * @param hash over the rows as of {@code version}, equal for all who know them; 0 from a sender that knows single later ones too
+ * @param version the version up to which the sender has all changes
+ * @param hash a hash of the rows as of {@code version}, equal on all members at that version; 0 if the sender is in the
+ *     middle of a transfer
  */
 public record OwnerDigest(String owner, long generation, long version, long hash) {
-    /** Whether {@code other} knows more. */
+    /** Returns whether {@code other} has a later generation or version. */
     public boolean isBehind(OwnerDigest other) {
         return generation < other.generation || (generation == other.generation && version < other.version);
     }
 
-    /** Whether both say they know the same, and one of them does not. */
+    /** Returns whether both digests have the same generation and version but different hashes. */
     public boolean contradicts(OwnerDigest other) {
         return generation == other.generation
                 && version == other.version

@@ -3,14 +3,16 @@ package io.dunlin.gossip.table;
 import java.util.List;
 
 /**
- * All that the versions after {@code from} up to {@code to} of one owner have left behind as of {@code asOf}: an entry for each row whose last
- * change lies there. Who knows the owner's rows as of {@code from} and gets all ranges from there to {@code asOf} knows them as of then.
+ * The changes of one owner with versions above {@code from} and up to {@code to} that were still current at version
+ * {@code asOf}. There is one entry for each row whose latest change is in that range. A member at version {@code from}
+ * reaches {@code asOf} by applying all ranges in between.
  *
- * @param owner the member whose rows they are
- * @param generation the owner's life: grows with each start of it
- * @param asOf the version as of which the sender knew the owner when it wrote this; at least {@code to}
- * @param horizon the sender has forgotten removals up to this version: of those in the range that are not later than it, some may be missing
- * @param entries in the order of their versions
+ * @param owner the name of the member that owns the rows
+ * @param generation the owner's generation, which increases with each restart
+ * @param asOf the version of the sender's replica when it created this range; at least {@code to}
+ * @param horizon the version up to which the sender has discarded tombstones; removals at or below it may be missing
+ *     from the range
+ * @param entries the changes, in version order
  */
 public record RowRange(
         String owner, long generation, long from, long to, long asOf, long horizon, List<Entry> entries) {

@@ -14,14 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@link TableMessage}s as bytes: a magic of four bytes, a type, and the fields in their order. What other programs send in user messages
- * and as push/pull state does not begin so: memberlist's users write a type number (Serf), text or msgpack there.
+ * Encodes and decodes {@link TableMessage}s: a four-byte magic number, a type byte, and the fields in declaration
+ * order. The magic number distinguishes them from the user messages and push/pull state of other memberlist
+ * applications, which start with a type number (Serf), text or MessagePack.
  */
 public final class TableCodec {
-    /** The longest message that is accepted, and made. */
+    /** The maximum length of a message that is sent or accepted, in bytes. */
     public static final int MAX_MESSAGE = 256 << 10;
 
-    /** Of a member's name, in bytes of UTF-8. */
+    /** The maximum length of a member name, in bytes of UTF-8. */
     public static final int MAX_NAME = MessageCodec.MAX_NAME;
 
     public static final int MAX_TABLE = 64;
@@ -39,10 +40,10 @@ public final class TableCodec {
     private static final int ROWS = 5;
     private static final int BUSY = 6;
 
-    /** What a message with rows needs beside them and {@link #rangeSize}: header, sender, request, count. */
+    /** The bytes that a {@link Rows} message needs besides its ranges: header, sender, request number and count. */
     private static final int ROWS_OVERHEAD = HEADER + stringSize(MAX_NAME) + 9 + 5;
 
-    /** The longest sum of {@link #rangeSize} and {@link #entrySize} that {@link Rows} carries. */
+    /** The maximum sum of {@link #rangeSize} and {@link #entrySize} in one {@link Rows} message. */
     public static final int MAX_ROWS = MAX_MESSAGE - ROWS_OVERHEAD;
 
     private static final int REMOVED = 0;
@@ -55,7 +56,7 @@ public final class TableCodec {
 
     private TableCodec() {}
 
-    /** Whether it begins like one of these messages. */
+    /** Returns whether {@code data} starts with the magic number of table messages. */
     public static boolean isTableMessage(byte[] data) {
         return data.length > MAGIC.length
                 && data[0] == MAGIC[0]
@@ -64,7 +65,7 @@ public final class TableCodec {
                 && data[3] == MAGIC[3];
     }
 
-    /** Bytes that an entry takes at most. */
+    /** Returns an upper bound on the encoded size of an entry, in bytes. */
     public static int entrySize(Entry entry) {
         int value = entry.value() == null
                 ? 0
@@ -76,17 +77,17 @@ public final class TableCodec {
                 + value;
     }
 
-    /** Bytes that a range takes at most beside its entries. */
+    /** Returns an upper bound on the encoded size of a range without its entries, in bytes. */
     public static int rangeSize(String owner) {
         return stringSize(utf8Length(owner)) + 5 * 9 + 3;
     }
 
-    /** Bytes that an update takes at most beside its entries. */
+    /** Returns an upper bound on the encoded size of an update without its entries, in bytes. */
     public static int updateSize(String owner) {
         return HEADER + rangeSize(owner);
     }
 
-    /** Bytes that a digest takes at most. */
+    /** Returns an upper bound on the encoded size of a digest, in bytes. */
     public static int digestSize(OwnerDigest digest) {
         return stringSize(utf8Length(digest.owner()))
                 + varintSize(digest.generation())
@@ -94,19 +95,19 @@ public final class TableCodec {
                 + 8;
     }
 
-    /** Bytes that digests need at most beside themselves. */
+    /** Returns an upper bound on the encoded size of a {@link Digests} message without its digests, in bytes. */
     public static int digestsSize(String sender) {
         return HEADER + stringSize(utf8Length(sender)) + 8 + 5;
     }
 
-    /** Bytes of a string's UTF-8 form. */
+    /** Returns the length of a string in UTF-8, in bytes. */
     public static int utf8Length(String text) {
         int length = text.length();
         int bytes = length;
         for (int i = 0; i < length; i++) {
             char c = text.charAt(i);
             if (c >= 0x80) {
-                // A surrogate pair has four bytes: two for each of its halves.
+                // A surrogate pair takes four bytes, so count two for each surrogate.
                 bytes += c < 0x800 || Character.isSurrogate(c) ? 1 : 2;
             }
         }
@@ -216,13 +217,13 @@ public final class TableCodec {
     }
 
     /**
-     * Reads a message.
+     * Decodes a message.
      *
-     * @throws ProtocolException if it is none, or one that breaks what the records promise
+     * @throws ProtocolException if the data is malformed or violates an invariant of the message's record
      */
     public static TableMessage decode(byte[] data) throws ProtocolException {
         if (!isTableMessage(data) || data.length > MAX_MESSAGE) {
-            throw new ProtocolException("no message of tables: " + data.length + " bytes");
+            throw new ProtocolException("not a table message: " + data.length + " bytes");
         }
         var in = new WireReader(data, MAGIC.length);
         int type = in.u8();
@@ -234,10 +235,10 @@ public final class TableCodec {
             case FETCH -> new Fetch(name(in), in.varint(), wants(in));
             case ROWS -> new Rows(name(in), in.varint(), ranges(in));
             case BUSY -> new Busy(name(in), in.varint());
-            default -> throw new ProtocolException("message of tables of unknown type " + type);
+            default -> throw new ProtocolException("unknown table message type " + type);
         };
         if (in.remaining() > 0) {
-            throw new ProtocolException(in.remaining() + " bytes after the message");
+            throw new ProtocolException(in.remaining() + " trailing bytes after the message");
         }
         return message;
     }
@@ -292,7 +293,7 @@ public final class TableCodec {
         long asOf = sum(to, in.varint());
         long horizon = in.varint();
         if (horizon > asOf) {
-            throw new ProtocolException("removals forgotten up to " + horizon + ", known up to " + asOf);
+            throw new ProtocolException("tombstone horizon " + horizon + " is beyond the sender's version " + asOf);
         }
         int count = in.count(LEAST_ENTRY);
         var entries = new ArrayList<Entry>(count);
@@ -302,12 +303,13 @@ public final class TableCodec {
             String key = in.string(0, MAX_KEY);
             long version = sum(last, in.varint());
             if (version == last || version > to) {
-                throw new ProtocolException("version " + version + " after " + last + " in a range to " + to);
+                throw new ProtocolException(
+                        "invalid entry version " + version + " after " + last + " in a range that ends at " + to);
             }
             last = version;
             int kind = in.u8();
             if (kind != REMOVED && kind != VALUE) {
-                throw new ProtocolException("entry of unknown kind " + kind);
+                throw new ProtocolException("unknown entry kind " + kind);
             }
             entries.add(new Entry(table, key, version, kind == VALUE ? in.bytes(MAX_VALUE) : null));
         }
@@ -317,7 +319,7 @@ public final class TableCodec {
     private static long sum(long a, long b) throws ProtocolException {
         long sum = a + b;
         if (sum < 0) {
-            throw new ProtocolException("version beyond 63 bits");
+            throw new ProtocolException("version exceeds 63 bits");
         }
         return sum;
     }

@@ -3,20 +3,23 @@ package io.dunlin.gossip.table;
 import java.util.List;
 
 /**
- * What members say to each other about tables, in user messages and as the state of a push/pull. A member that finds another's {@link
- * Summary} different answers with its {@link Buckets}; {@link Digests} of those that differ find out who lacks what; that is fetched.
+ * A message of the table replication protocol, carried in a user message or as push/pull state. A member that receives
+ * a {@link Summary} different from its own responds with its {@link Buckets}. The {@link Digests} of the differing
+ * buckets then show which member is behind, and that member fetches the missing rows.
  */
 public sealed interface TableMessage {
-    /** Owners are put into so many buckets by a hash of their names. One more would not fit the mask of {@link Digests}. */
+    /**
+     * The number of buckets into which owners are hashed by name. It is limited by the 64-bit mask in {@link Digests}.
+     */
     int BUCKETS = Long.SIZE;
 
-    /** News of an owner, which each member passes on. */
+    /** An owner's changes, which every member relays. */
     record Update(RowRange range) implements TableMessage {}
 
-    /** A hash over all {@link Buckets}. */
+    /** A hash of all {@link Buckets}. */
     record Summary(String sender, long hash) implements TableMessage {}
 
-    /** For each bucket a hash over the digests of its owners. */
+    /** For each bucket, a hash of the digests of its owners. */
     record Buckets(String sender, List<Long> hashes) implements TableMessage {
         public Buckets {
             hashes = List.copyOf(hashes);
@@ -24,10 +27,11 @@ public sealed interface TableMessage {
     }
 
     /**
-     * How much the sender knows of owners.
+     * The sender's digests for a set of owners.
      *
-     * @param buckets bit i: all that the sender knows of bucket i is here, so what is missing it lacks, and wants to hear of. 0: these are
-     *     told so that the receiver fetches what it lacks
+     * @param buckets a mask in which bit i means that the list is complete for bucket i, so the receiver should report
+     *     any owner that is missing from it. If 0, the digests are an announcement, and the receiver should fetch what
+     *     it lacks
      */
     record Digests(String sender, long buckets, List<OwnerDigest> digests) implements TableMessage {
         public Digests {
@@ -35,7 +39,7 @@ public sealed interface TableMessage {
         }
     }
 
-    /** Asks for changes. The answer is {@link Rows} or {@link Busy} with the same number. */
+    /** A request for changes. The response is {@link Rows} or {@link Busy} with the same request number. */
     record Fetch(String sender, long request, List<Want> wants) implements TableMessage {
         public Fetch {
             wants = List.copyOf(wants);
@@ -43,17 +47,19 @@ public sealed interface TableMessage {
     }
 
     /**
-     * From where on an owner's changes are lacking.
+     * The point from which an owner's changes are requested.
      *
-     * @param since the asker knows the owner as of this version
-     * @param removalsKnown as far as it holds rows of the owner, it knows of all their removals up to this version; at least {@code since}
+     * @param since the version up to which the requester has the owner's changes
+     * @param removalsKnown the version up to which the requester knows all removals of the rows it holds; at least
+     *     {@code since}
      */
     record Want(String owner, long generation, long since, long removalsKnown) {}
 
     /**
-     * As much as fits a message; whoever needs more asks again. Of an owner that is not mentioned the sender has no more, or no room for
-     * it. A range that begins at 0 although it was asked for since a later version replaces all: the sender has forgotten removals that the
-     * asker does not know of.
+     * The response to a {@link Fetch}, with as many changes as fit in one message. The requester must fetch again for
+     * the rest. An owner is omitted if the sender has nothing newer or the message is full. A range that starts at 0
+     * although a later version was requested replaces all of the owner's rows, because the sender has discarded
+     * tombstones that the requester missed.
      */
     record Rows(String sender, long request, List<RowRange> ranges) implements TableMessage {
         public Rows {
@@ -61,6 +67,9 @@ public sealed interface TableMessage {
         }
     }
 
-    /** The sender serves others now: ask later, or another. */
+    /**
+     * The response to a {@link Fetch} when the sender is overloaded. The requester should retry later or try another
+     * member.
+     */
     record Busy(String sender, long request) implements TableMessage {}
 }

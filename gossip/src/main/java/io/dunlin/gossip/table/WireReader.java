@@ -9,10 +9,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.util.Arrays;
 
-/** Reads what {@link WireWriter} wrote, or what someone claims it did. */
+/** Reads the format of {@link WireWriter} from untrusted input. */
 final class WireReader {
     private final byte[] data;
-    private final CharsetDecoder utf8 = UTF_8.newDecoder(); // refuses what is not UTF-8
+    private final CharsetDecoder utf8 = UTF_8.newDecoder(); // rejects malformed UTF-8
     private int at;
 
     WireReader(byte[] data, int at) {
@@ -29,7 +29,7 @@ final class WireReader {
         return data[at++] & 0xff;
     }
 
-    /** 0 to 2^63 − 1. */
+    /** Reads a variable-length integer in the range 0 to 2^63 − 1. */
     long varint() throws ProtocolException {
         long value = 0;
         for (int shift = 0; shift < 63; shift += 7) {
@@ -39,7 +39,7 @@ final class WireReader {
                 return value;
             }
         }
-        throw new ProtocolException("integer beyond 63 bits");
+        throw new ProtocolException("integer exceeds 63 bits");
     }
 
     long u64() throws ProtocolException {
@@ -51,11 +51,14 @@ final class WireReader {
         return value;
     }
 
-    /** How many elements follow, each of at least {@code leastSize} bytes: never more than there is room for. */
+    /**
+     * Reads an element count, and checks that this many elements of at least {@code leastSize} bytes fit in the
+     * remaining input.
+     */
     int count(int leastSize) throws ProtocolException {
         long count = varint();
         if (count > remaining() / leastSize) {
-            throw new ProtocolException(count + " elements in " + remaining() + " bytes");
+            throw new ProtocolException(count + " elements cannot fit in " + remaining() + " bytes");
         }
         return (int) count;
     }
@@ -63,14 +66,14 @@ final class WireReader {
     String string(int least, int most) throws ProtocolException {
         int length = length(most);
         if (length < least) {
-            throw new ProtocolException("text of " + length + " bytes, at least " + least + " expected");
+            throw new ProtocolException("string of " + length + " bytes is too short: the minimum is " + least);
         }
         try {
             String text = utf8.decode(ByteBuffer.wrap(data, at, length)).toString();
             at += length;
             return text;
         } catch (CharacterCodingException e) {
-            throw new ProtocolException("text that is not UTF-8");
+            throw new ProtocolException("string is not valid UTF-8");
         }
     }
 
@@ -83,7 +86,7 @@ final class WireReader {
     private int length(int most) throws ProtocolException {
         long length = varint();
         if (length > most) {
-            throw new ProtocolException(length + " bytes, at most " + most + " allowed");
+            throw new ProtocolException("field of " + length + " bytes is too long: the maximum is " + most);
         }
         need((int) length);
         return (int) length;
@@ -91,7 +94,7 @@ final class WireReader {
 
     private void need(int bytes) throws ProtocolException {
         if (remaining() < bytes) {
-            throw new ProtocolException("ends within a field");
+            throw new ProtocolException("message is truncated in the middle of a field");
         }
     }
 }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dunlin.gossip.wire.Bytes;
 import java.util.Arrays;
 
-/** Bytes that grow. Integers have seven bits a byte, the lowest first (LEB128). */
+/** A growable output buffer. Variable-length integers use seven bits per byte, least significant first (LEB128). */
 final class WireWriter {
     private byte[] buffer;
     private int length;
@@ -19,7 +19,7 @@ final class WireWriter {
         buffer[length++] = (byte) value;
     }
 
-    /** {@code value} is not negative. */
+    /** Writes a variable-length integer, which must not be negative. */
     void varint(long value) {
         ensure(10);
         long rest = value;

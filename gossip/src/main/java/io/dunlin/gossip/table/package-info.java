@@ -1,4 +1,4 @@
-/** What members say to each other about tables, and how it looks in bytes. Pure: no clock, no socket. */
+/** The messages of the table replication protocol and their wire format. This package uses no clocks or sockets. */
 @NullMarked
 package io.dunlin.gossip.table;
 

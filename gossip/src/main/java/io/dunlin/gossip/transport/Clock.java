@@ -1,25 +1,29 @@
 package io.dunlin.gossip.transport;
 
 /**
- * Time, and the one thread that a member of a cluster lives on: its protocol runs in tasks of this clock and in callbacks of its {@link
- * Transport}, never two of them at once. In production that thread is an event loop; in a simulation it is virtual.
+ * The time source and the single thread of a cluster member. The protocol runs in tasks of this clock and in callbacks
+ * of its {@link Transport}, one at a time. In production the thread is an event loop; in a simulation, both thread and
+ * time are simulated.
  */
 public interface Clock {
-    /** Monotonic, with any origin, in nanoseconds. */
+    /** Returns the monotonic time in nanoseconds, from an arbitrary origin. */
     long nanoTime();
 
-    /** Of the wall, in milliseconds since 1970; may step. Incarnations begin with it, nothing else depends on it. */
+    /**
+     * Returns the wall-clock time in milliseconds since 1970, which may jump. It is used only for incarnation and
+     * generation numbers.
+     */
     long currentTimeMillis();
 
-    /** Runs {@code task} on the protocol's thread as soon as it is free; from any thread. */
+    /** Runs {@code task} on the protocol thread as soon as possible. Thread-safe. */
     void execute(Runnable task);
 
-    /** Runs {@code task} on the protocol's thread after {@code delayNanos}; from the protocol's thread. */
+    /** Runs {@code task} on the protocol thread after {@code delayNanos}. Must be called on the protocol thread. */
     Timer schedule(long delayNanos, Runnable task);
 
-    /** A task that waits. */
+    /** A handle to a scheduled task. */
     interface Timer {
-        /** Drops the task if it did not run yet; from the protocol's thread. */
+        /** Cancels the task if it has not run yet. Must be called on the protocol thread. */
         void cancel();
     }
 }

@@ -5,28 +5,29 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * A host and a port as people write them: {@code 10.0.0.1:7946}, {@code [fd00::1]:7946}, {@code seed.example:7946}. The host is a name or
- * an address; nothing is resolved.
+ * A host and port in their usual text form: {@code 10.0.0.1:7946}, {@code [fd00::1]:7946}, {@code seed.example:7946}.
+ * The host is a name or an IP address, and is never resolved.
  *
- * @param port 0 to 65,535
+ * @param port the port number, 0 to 65,535
  */
 public record HostPort(String host, int port) {
     private static final int MAX_HOST = 253;
 
     public HostPort {
         if (host.isEmpty() || host.length() > MAX_HOST || !host.matches("[A-Za-z0-9._-]+|[0-9A-Fa-f:.]+(%[\\w.-]+)?")) {
-            throw new IllegalArgumentException("host \"" + host + "\": allowed are a name, an IPv4 or an IPv6 address");
+            throw new IllegalArgumentException(
+                    "invalid host \"" + host + "\": expected a host name, an IPv4 address or an IPv6 address");
         }
         if (port < 0 || port > 65_535) {
-            throw new IllegalArgumentException("port " + port + ": allowed are 0 to 65535");
+            throw new IllegalArgumentException("invalid port " + port + ": expected 0 to 65535");
         }
     }
 
     /**
-     * Reads {@code HOST:PORT}, or {@code HOST} alone.
+     * Parses {@code HOST:PORT} or {@code HOST}.
      *
-     * @param defaultPort the port of a host alone
-     * @throws IllegalArgumentException if it is neither; says what was given and what is allowed
+     * @param defaultPort the port to use if the text has none
+     * @throws IllegalArgumentException if the text has neither form
      */
     public static HostPort parse(String text, int defaultPort) {
         int colon = text.lastIndexOf(':');
@@ -35,7 +36,7 @@ public record HostPort(String host, int port) {
         boolean hasPort = colon > bracket && !bareIpv6;
         if (bareIpv6 && bracket < 0 && !isIpv6(text)) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is not an IPv6 address: one with a port needs brackets, as in "
+                    "\"" + text + "\" is not an IPv6 address: an address with a port needs brackets, as in "
                             + (isIpv6(text.substring(0, colon))
                                     ? "[" + text.substring(0, colon) + "]" + text.substring(colon)
                                     : "[fd00::1]:7946"));
@@ -50,14 +51,17 @@ public record HostPort(String host, int port) {
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
                     "\"" + text
-                            + "\": the port is no number: allowed is HOST:PORT, as in 10.0.0.1:7946 or [fd00::1]:7946",
+                            + "\": the port is not a number: expected HOST:PORT, as in 10.0.0.1:7946 or [fd00::1]:7946",
                     e);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("\"" + text + "\": " + e.getMessage(), e);
         }
     }
 
-    /** The zone is not looked up: the address may be meant for another host. */
+    /**
+     * Returns whether {@code text} is an IPv6 literal. The zone is not validated, because the address may be meant for
+     * another host.
+     */
     private static boolean isIpv6(String text) {
         try {
             var _ = Inet6Address.ofLiteral(text.replaceFirst("%[\\w.-]+$", ""));
@@ -67,7 +71,7 @@ public record HostPort(String host, int port) {
         }
     }
 
-    /** The same for a socket; a name is not looked up: that is left to who uses it. */
+    /** Returns this host and port as a socket address. A host name is left unresolved. */
     public InetSocketAddress address() {
         try {
             return new InetSocketAddress(InetAddress.ofLiteral(host), port);
@@ -76,7 +80,7 @@ public record HostPort(String host, int port) {
         }
     }
 
-    /** An address and port as text: {@code 10.0.0.1:7946}, {@code [fd00:0:0:0:0:0:0:1]:7946}. */
+    /** Formats a socket address, for example as {@code 10.0.0.1:7946} or {@code [fd00:0:0:0:0:0:0:1]:7946}. */
     public static String text(InetSocketAddress address) {
         InetAddress ip = address.getAddress();
         if (ip == null) {

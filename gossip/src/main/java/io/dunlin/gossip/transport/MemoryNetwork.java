@@ -7,27 +7,34 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Carries what members in one JVM say to each other, without sockets: for tests that need no port and no network of the machine. Any thread. */
+/**
+ * An in-memory network that connects members in one JVM without sockets, for tests that should not use the host's ports
+ * or network. Thread-safe.
+ */
 public final class MemoryNetwork {
     private final BiPredicate<InetAddress, InetAddress> passes;
     private final Map<InetSocketAddress, MemoryTransport> members = new ConcurrentHashMap<>();
 
-    /** @param passes whether packets and streams pass from one address to another now */
+    /**
+     * Creates an empty network.
+     *
+     * @param passes decides whether packets and streams can currently travel from the first address to the second
+     */
     public MemoryNetwork(BiPredicate<InetAddress, InetAddress> passes) {
         this.passes = passes;
     }
 
     /**
-     * Makes the transport of a member.
+     * Creates the transport for a member.
      *
-     * @param clock the member's
-     * @param listen where others reach it; the port is not 0
+     * @param clock the member's clock
+     * @param listen the member's address, whose port must not be 0
      */
     public Transport transport(Clock clock, InetSocketAddress listen) {
         return new MemoryTransport(this, clock, listen);
     }
 
-    /** Adds a member, if its address is free. */
+    /** Adds a member. Returns false if its address is in use. */
     boolean add(MemoryTransport member) {
         return members.putIfAbsent(member.address(), member) == null;
     }
@@ -36,7 +43,7 @@ public final class MemoryNetwork {
         members.remove(member.address(), member);
     }
 
-    /** Finds the member that is reached there now. */
+    /** Returns the member at {@code to}, or null if there is none or it is currently unreachable. */
     @Nullable
     MemoryTransport find(MemoryTransport from, InetSocketAddress to) {
         MemoryTransport found = members.get(to);

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A member's place in a {@link MemoryNetwork}. All that it does is on the thread of its member's clock. */
+/** A member's transport in a {@link MemoryNetwork}. Confined to the thread of the member's clock. */
 final class MemoryTransport implements Transport {
     private final MemoryNetwork network;
     private final Clock clock;
@@ -31,7 +31,7 @@ final class MemoryTransport implements Transport {
     public InetSocketAddress start(Receiver receiver) throws IOException {
         if (!network.add(this)) {
             throw new IOException(
-                    "another member has " + HostPort.text(address) + ": give each one an address of its own");
+                    "another member is using " + HostPort.text(address) + ": give each member its own address");
         }
         this.receiver = receiver;
         return address;
@@ -56,7 +56,8 @@ final class MemoryTransport implements Transport {
             InetSocketAddress to, byte[] request, boolean wantsReply, long timeoutNanos, Consumer<CallResult> done) {
         var call = new Call(done);
         calls.add(call);
-        call.timer = clock.schedule(timeoutNanos, () -> call.end(new CallResult.Failed("no answer in time")));
+        call.timer =
+                clock.schedule(timeoutNanos, () -> call.end(new CallResult.Failed("timed out waiting for a response")));
         MemoryTransport peer = network.find(this, to);
         if (peer != null) {
             peer.clock.execute(() -> {
@@ -75,11 +76,11 @@ final class MemoryTransport implements Transport {
             return new CallResult.Sent();
         }
         return reply == null
-                ? new CallResult.Failed("closed without an answer")
+                ? new CallResult.Failed("closed without a response")
                 : new CallResult.Reply(Bytes.wrap(reply));
     }
 
-    /** A call that has not ended. It tells its end once. */
+    /** A pending call, which reports its result exactly once. */
     private final class Call {
         private final Consumer<CallResult> done;
         private Clock.@Nullable Timer timer;

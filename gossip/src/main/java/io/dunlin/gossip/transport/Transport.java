@@ -7,72 +7,76 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a member's packets (unordered, may be lost, at most a UDP datagram) and calls (a reliable stream that carries one message, and
- * perhaps one message back). Bytes pass as they are: labels, encryption and the like are above it. Methods are called on the protocol's
- * thread ({@link Clock}), and whatever it reports comes on that thread.
+ * Carries a member's packets and calls. A packet is unordered, unreliable, and at most the size of a UDP datagram. A
+ * call is a reliable stream that carries one request and at most one response. Bytes are passed through unchanged;
+ * labels and encryption are applied above the transport. All methods and callbacks run on the protocol thread
+ * ({@link Clock}).
  */
 public interface Transport extends AutoCloseable {
     /**
-     * Binds, and delivers from now on to {@code receiver}. Called once.
+     * Binds the transport and starts delivering to {@code receiver}. Called once.
      *
-     * @return where it is bound, with the port the system chose if 0 was asked for
-     * @throws IOException if the address cannot be bound; says which and why
+     * @return the bound address, with the actual port if port 0 was requested
+     * @throws IOException if the address cannot be bound; the message gives the address and the reason
      */
     InetSocketAddress start(Receiver receiver) throws IOException;
 
-    /** Sends a packet; what cannot be sent is lost, as it may be on its way. Takes {@code packet}, which is not changed afterwards. */
+    /** Sends a packet, or drops it if it cannot be sent. The caller must not modify {@code packet} afterwards. */
     void send(InetSocketAddress to, byte[] packet);
 
     /**
-     * Connects, sends {@code request} and, if {@code wantsReply}, waits for one message. {@code done} is told exactly once, after {@code
-     * timeoutNanos} at the latest, and after {@link #close} too.
+     * Connects, sends {@code request} and, if {@code wantsReply} is true, waits for one response. {@code done} is
+     * called exactly once, after at most {@code timeoutNanos}, even if the transport is {@linkplain #close closed} in
+     * the meantime.
      */
     void call(InetSocketAddress to, byte[] request, boolean wantsReply, long timeoutNanos, Consumer<CallResult> done);
 
-    /** Stops listening and ends all calls. Does not throw. */
+    /** Stops listening and fails all pending calls. Never throws. */
     @Override
     void close();
 
-    /** How a call ended. */
+    /** The result of a call. */
     sealed interface CallResult {
-        /** The request was handed to the peer's system; no reply was wanted. */
+        /** The request was handed to the peer's operating system, and no response was expected. */
         record Sent() implements CallResult {}
 
         record Reply(Bytes message) implements CallResult {}
 
-        /** Nothing was connected, or it broke, or time was up, or the peer sent what is no message. */
+        /** The call failed: the connection was refused or broken, the call timed out, or the response was malformed. */
         record Failed(String why) implements CallResult {}
     }
 
-    /** Who gets what arrives. */
+    /** Receives incoming packets and calls. */
     interface Receiver {
-        /** A packet; {@code packet} is the receiver's to keep. */
+        /** Handles a packet. The receiver takes ownership of {@code packet}. */
         void packet(InetSocketAddress from, byte[] packet);
 
         /**
-         * A whole message on a stream that a peer opened.
+         * Handles a complete request on a stream opened by a peer.
          *
-         * @return what to answer before the stream is closed; null for nothing
+         * @return the response to send before the stream is closed, or null for none
          */
         byte @Nullable [] call(InetSocketAddress from, byte[] message);
 
-        /** Finds messages in a stream; one for each stream, used on one thread at a time, which may be another than the protocol's. */
+        /**
+         * Creates a framer for one stream. It is used by one thread at a time, which need not be the protocol thread.
+         */
         Framer newFramer();
     }
 
-    /** Finds the end of the message at the beginning of a stream as its bytes come in. */
+    /** Finds the end of the first message in a stream as its bytes arrive. */
     interface Framer {
-        /** More of the stream has to come. */
+        /** Indicates that more bytes are needed. */
         int INCOMPLETE = -1;
 
-        /** It is no message, or longer than allowed: the stream is to be closed. */
+        /** Indicates that the message is malformed or too long, and that the stream must be closed. */
         int MALFORMED = -2;
 
         /**
-         * Told each time that more of the stream is there.
+         * Returns the length of the message. Called whenever more bytes have arrived.
          *
-         * @param bytes the stream from its beginning, of which {@code length} bytes have come
-         * @return the message's length in bytes, or {@link #INCOMPLETE}, or {@link #MALFORMED}
+         * @param bytes the stream from its start; the first {@code length} bytes are valid
+         * @return the length of the message in bytes, {@link #INCOMPLETE} or {@link #MALFORMED}
          */
         int messageLength(byte[] bytes, int length);
     }

@@ -1,26 +1,26 @@
 package io.dunlin.gossip.transport;
 
-/** What a transport counts. Append only. */
+/** The counters of a transport. New constants must be appended. */
 public enum TransportCounter {
     PACKETS_RECEIVED("packets received"),
-    PACKET_BYTES_RECEIVED("bytes of packets received"),
-    PACKETS_SENT("packets handed to the system"),
-    PACKET_BYTES_SENT("bytes of packets handed to the system"),
-    PACKETS_NOT_SENT_FULL("packets dropped because the system took no more"),
-    PACKETS_NOT_SENT_FAILED("packets the system refused to send"),
-    STREAMS_ACCEPTED("streams that peers opened"),
+    PACKET_BYTES_RECEIVED("bytes received in packets"),
+    PACKETS_SENT("packets sent"),
+    PACKET_BYTES_SENT("bytes sent in packets"),
+    PACKETS_NOT_SENT_FULL("packets dropped because the send queue was full"),
+    PACKETS_NOT_SENT_FAILED("packets that the operating system failed to send"),
+    STREAMS_ACCEPTED("inbound streams accepted"),
     STREAM_BYTES_RECEIVED("bytes received on streams"),
     STREAM_BYTES_SENT("bytes sent on streams"),
-    STREAMS_REFUSED_TOO_MANY("streams refused because as many as allowed were open"),
-    STREAMS_REFUSED_NO_MEMORY("streams closed because all streams together held as much as allowed"),
-    STREAMS_REFUSED_MALFORMED("streams closed because what came is no message"),
-    STREAMS_REFUSED_TOO_LONG("streams closed because a message is longer than allowed"),
-    STREAMS_REFUSED_LATE("streams closed because a message or its answer took too long"),
-    STREAMS_BROKEN("streams that ended inside a message"),
-    STREAMS_NOT_ACCEPTED("times that the system could not accept a stream"),
-    CALLS("calls begun"),
+    STREAMS_REFUSED_TOO_MANY("streams refused because the limit on open streams was reached"),
+    STREAMS_REFUSED_NO_MEMORY("streams closed because the memory limit for streams was reached"),
+    STREAMS_REFUSED_MALFORMED("streams closed because of a malformed message"),
+    STREAMS_REFUSED_TOO_LONG("streams closed because a message exceeded the maximum length"),
+    STREAMS_REFUSED_LATE("streams closed because the request or response timed out"),
+    STREAMS_BROKEN("streams that ended in the middle of a message"),
+    STREAMS_NOT_ACCEPTED("failed attempts to accept a stream"),
+    CALLS("calls started"),
     CALLS_FAILED("calls that failed"),
-    FAULTS("failures of this program itself, over something that came");
+    FAULTS("internal errors while handling received data");
 
     private final String description;
 
@@ -28,7 +28,7 @@ public enum TransportCounter {
         this.description = description;
     }
 
-    /** For people. */
+    /** Returns a human-readable description of this counter. */
     public String description() {
         return description;
     }

@@ -1,4 +1,4 @@
-/** What membership stands on: where members are reached, the way there, and time. */
+/** The abstractions that the membership protocol runs on: addresses, the transport and the clock. */
 @NullMarked
 package io.dunlin.gossip.transport;
 

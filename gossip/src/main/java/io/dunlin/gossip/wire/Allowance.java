@@ -1,8 +1,8 @@
 package io.dunlin.gossip.wire;
 
 /**
- * The bytes that something small may become when it is decompressed. They are taken before they are written, and what is taken stays so: whoever sends
- * what fails in the end has no more of them than anybody else.
+ * A budget that limits the size of decompressed data. Bytes are charged before they are written and are never refunded,
+ * so input that fails to decode cannot cost more than valid input.
  */
 final class Allowance {
     private final int most;
@@ -19,7 +19,7 @@ final class Allowance {
 
     void take(int bytes) throws ProtocolException {
         if (bytes > left) {
-            throw new ProtocolException(Refused.DECOMPRESSES_TOO_LARGE, "more than " + most + " bytes decompressed");
+            throw new ProtocolException(Refused.DECOMPRESSES_TOO_LARGE, "decompressed data exceeds " + most + " bytes");
         }
         left -= bytes;
     }

@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** A string of bytes with the equality of its content. Holds an array without a copy: nobody is to change it afterwards. */
+/**
+ * A byte string that is compared by content. It wraps an array without copying, so the array must not be modified
+ * afterwards.
+ */
 public final class Bytes {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
@@ -15,7 +18,7 @@ public final class Bytes {
         this.array = array;
     }
 
-    /** Takes {@code array} as it is. */
+    /** Wraps {@code array} without copying it. */
     public static Bytes wrap(byte[] array) {
         return array.length == 0 ? EMPTY : new Bytes(array);
     }
@@ -24,7 +27,7 @@ public final class Bytes {
         return wrap(text.getBytes(UTF_8));
     }
 
-    /** The bytes themselves, not a copy: only to read. */
+    /** Returns the underlying array, which must not be modified. */
     public byte[] array() {
         return array;
     }
@@ -33,7 +36,7 @@ public final class Bytes {
         return array.length;
     }
 
-    /** The bytes read as UTF-8, with U+FFFD for what is none. */
+    /** Decodes the bytes as UTF-8, replacing malformed input with U+FFFD. */
     public String text() {
         return new String(array, UTF_8);
     }
@@ -48,7 +51,7 @@ public final class Bytes {
         return Arrays.hashCode(array);
     }
 
-    /** Hexadecimal digits. */
+    /** Returns the bytes in hexadecimal. */
     @Override
     public String toString() {
         return HexFormat.of().formatHex(array);

@@ -3,28 +3,28 @@ package io.dunlin.gossip.wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The envelope around compressed bytes: {@code [9]{Algo, Buf}}, of which there is one algorithm, LZW.
+ * The envelope for compressed data, {@code [9]{Algo, Buf}}. LZW is the only algorithm.
  *
- * <p>Not thread-safe. Its tables, 96 KiB, are made when they are needed.
+ * <p>Not thread-safe. The code tables (96 KiB) are allocated lazily.
  */
 final class Compression {
     private static final int LZW = 0;
-    /** Type, map, both names, the algorithm and the longest length. */
+    /** The maximum size of the envelope: type byte, map header, two field names, the algorithm and the length. */
     private static final int OVERHEAD = 17;
 
     private @Nullable LzwEncoder encoder;
     private @Nullable LzwDecoder decoder;
 
-    /** {@code body} in its envelope, where that makes it shorter; else null. */
+    /** Returns {@code body} compressed in an envelope, or null if that would not be shorter. */
     byte @Nullable [] shortened(byte[] body) {
         return compressed(body, new byte[body.length]);
     }
 
-    /** {@code body} in its envelope, even if it becomes longer. */
+    /** Returns {@code body} compressed in an envelope, even if that is longer. */
     byte[] compressed(byte[] body) {
         byte[] envelope = compressed(body, new byte[OVERHEAD + LzwEncoder.maxLength(body.length)]);
         if (envelope == null) {
-            throw new IllegalStateException("compressed bytes are longer than they can be");
+            throw new IllegalStateException("compressed data exceeds its computed maximum length");
         }
         return envelope;
     }
@@ -50,9 +50,9 @@ final class Compression {
     }
 
     /**
-     * What is in the envelope in {@code bytes}, whose type is at {@code from}.
+     * Decompresses the envelope in {@code bytes} whose type byte is at {@code from}.
      *
-     * @param allowance what it may become is taken from there, also if it fails
+     * @param allowance the budget that is charged for the output, even if decompression fails
      */
     byte[] decompressed(byte[] bytes, int from, int to, Allowance allowance) throws ProtocolException {
         var in = new MsgPackReader(bytes, from + 1, to);
@@ -71,7 +71,8 @@ final class Compression {
             }
         }
         if (algorithm != LZW) {
-            throw new ProtocolException(Refused.UNSUPPORTED_COMPRESSION, "compressed by algorithm " + algorithm);
+            throw new ProtocolException(
+                    Refused.UNSUPPORTED_COMPRESSION, "unsupported compression algorithm " + algorithm);
         }
         LzwDecoder lzw = decoder;
         if (lzw == null) {

@@ -12,23 +12,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * memberlist's encryption, AES-GCM with random nonces:
- *
  * <pre>
  *   version, 1 byte | nonce, 12 | ciphertext | tag, 16
  * </pre>
+ * Version 0 adds 1 to 16 bytes of PKCS #7 padding to the plaintext; version 1 has no padding. Both versions are
+ * accepted. Random nonces limit the use of a key: among 2^32 nonces, the probability of a collision is 2^−33 (NIST SP
+ * 800-38D, 8.3).
  *
- * Version 0 pads the text to blocks of 16 bytes as PKCS #7 does, with 1 to 16 bytes; version 1 does not. Both are opened. What a key may
- * encrypt is bounded by the nonces: of 2^32 under one key, two are equal with a probability of 2^−33 (NIST SP 800-38D, 8.3).
+ * <p>The version byte is not authenticated. By changing it, an attacker can make trailing plaintext that looks like
+ * padding be stripped, or make padding be read as plaintext. Apart from replaying packets, that is the only attack
+ * possible without a key.
  *
- * <p>The version is not authenticated. Who changes it on the way makes 1 to 16 bytes at the end of the text padding, where they look like
- * it, or makes padding text: all that is left to do to who has no key, besides sending a packet again.
- *
- * <p>Not thread-safe: it keeps its ciphers.
+ * <p>Not thread-safe, because the ciphers are reused.
  */
 final class Encryption {
     static final int PADDED = 0;
     static final int PLAIN = 1;
-    /** Bytes more than the text at most, by version. */
+    /** The maximum number of bytes added to the plaintext, indexed by version. */
     private static final int[] OVERHEAD = {45, 29};
 
     private static final String TRANSFORMATION = "AES/GCM/NoPadding";
@@ -44,7 +44,7 @@ final class Encryption {
     private final Cipher opening;
     private final byte[] nonce = new byte[TEXT_OFFSET - NONCE_OFFSET];
 
-    /** Null without keys. */
+    /** Returns an instance for {@code keys}, or null if {@code keys} is null. */
     static @Nullable Encryption of(@Nullable Keys keys, int version, RandomGenerator nonces) {
         return keys == null ? null : new Encryption(keys, version, nonces);
     }
@@ -61,7 +61,7 @@ final class Encryption {
         return keys;
     }
 
-    /** What is encrypted by a node that speaks {@code protocol}. */
+    /** Returns the encryption version that is used with the given protocol version. */
     static int versionAt(int protocol) {
         return protocol < 2 ? PADDED : PLAIN;
     }
@@ -79,10 +79,10 @@ final class Encryption {
     }
 
     /**
-     * Encrypts {@code text} into {@code out} from {@code at} on.
+     * Encrypts {@code text} into {@code out}, starting at offset {@code at}.
      *
-     * @param by null for the primary key, which also takes the place of one that is wiped
-     * @param authenticated pieces that are not in the text
+     * @param by the key to use. The primary key is used instead if this is null or has been wiped
+     * @param authenticated the additional authenticated data
      */
     void seal(KeyRing.@Nullable Key by, byte[] text, byte[] out, int at, byte[]... authenticated) {
         out[at] = (byte) version;
@@ -98,7 +98,7 @@ final class Encryption {
             Arrays.fill(padded, text.length, padded.length, (byte) padding);
             sealing.doFinal(padded, 0, padded.length, out, at + TEXT_OFFSET);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("AES-GCM does not encrypt", e);
+            throw new IllegalStateException("AES-GCM encryption failed", e);
         }
     }
 
@@ -114,25 +114,25 @@ final class Encryption {
                 if (primary == key) {
                     throw e;
                 }
-                key = primary; // the other was removed meanwhile
+                key = primary; // the previous key was removed concurrently
             }
         }
     }
 
-    /** A text, and what had encrypted it. */
+    /** A plaintext and the key that decrypted it. */
     record Opened(Bytes text, KeyRing.Key by) {}
 
-    /** The text in {@code bytes} from {@code from} to {@code to}. */
+    /** Decrypts the range of {@code bytes} from {@code from} to {@code to}, trying each key in turn. */
     Opened open(byte[] bytes, int from, int to, byte[]... authenticated) throws ProtocolException {
         if (from == to) {
-            throw new ProtocolException(Refused.TRUNCATED, "nothing there");
+            throw new ProtocolException(Refused.TRUNCATED, "empty message");
         }
         int sealedBy = bytes[from];
         if (sealedBy != PADDED && sealedBy != PLAIN) {
-            throw new ProtocolException(Refused.NOT_ENCRYPTED, "not encrypted, and we have a key ring");
+            throw new ProtocolException(Refused.NOT_ENCRYPTED, "message is not encrypted, but encryption is required");
         }
         if (to - from < OVERHEAD[sealedBy]) {
-            throw new ProtocolException(Refused.TRUNCATED, "too short to be encrypted");
+            throw new ProtocolException(Refused.TRUNCATED, "encrypted message is too short");
         }
         var parameters = new GCMParameterSpec(8 * TAG_LENGTH, bytes, from + NONCE_OFFSET, nonce.length);
         for (KeyRing.Key key : keys.keys()) {
@@ -144,12 +144,12 @@ final class Encryption {
                 byte[] text = opening.doFinal(bytes, from + TEXT_OFFSET, to - from - TEXT_OFFSET);
                 return new Opened(Bytes.wrap(sealedBy == PADDED ? withoutPadding(text) : text), key);
             } catch (AEADBadTagException | InvalidKeyException e) {
-                // another key's, or this one was removed a moment ago
+                // wrong key, or the key was just removed: try the next one
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("AES-GCM does not decrypt", e);
+                throw new IllegalStateException("AES-GCM decryption failed", e);
             }
         }
-        throw new ProtocolException(Refused.NO_KEY_FITS, "none of our keys opens it");
+        throw new ProtocolException(Refused.NO_KEY_FITS, "no installed key can decrypt the message");
     }
 
     private static byte[] withoutPadding(byte[] text) throws ProtocolException {
@@ -159,18 +159,21 @@ final class Encryption {
             isPadded = text[i] == padding;
         }
         if (!isPadded) {
-            throw new ProtocolException(Refused.MALFORMED, "no padding at its end");
+            throw new ProtocolException(Refused.MALFORMED, "invalid padding");
         }
         return Arrays.copyOf(text, text.length - padding);
     }
 
-    /** Of a provider chosen here: a cipher that has still to choose one is of no use any more if its first key was just removed. */
+    /**
+     * Creates a cipher with an explicit provider. A cipher that selects its provider lazily becomes unusable if its
+     * first key has just been wiped.
+     */
     private static Cipher newCipher() {
         try {
             Provider provider = Cipher.getInstance(TRANSFORMATION).getProvider();
             return Cipher.getInstance(TRANSFORMATION, provider);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has AES-GCM", e);
+            throw new IllegalStateException("AES-GCM is not available in this JDK", e);
         }
     }
 }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Names of memberlist's fields, as they are on the wire. */
+/** The field names of memberlist's messages, as they appear on the wire. */
 enum Field {
     ADDR("Addr"),
     ALGO("Algo"),
@@ -31,7 +31,10 @@ enum Field {
     USER_STATE_LENGTH("UserStateLen"),
     VERSIONS("Vsn");
 
-    /** Open addressing by {@link #slot}; a power of two, and sparse, so that most names are found at once. */
+    /**
+     * An open-addressing hash table, indexed by {@link #slot}. Its size is a power of two, and it is sparse so that
+     * most lookups need one probe.
+     */
     private static final @Nullable Field[] SLOTS = new Field[128];
 
     static {
@@ -44,7 +47,7 @@ enum Field {
         }
     }
 
-    @SuppressWarnings("ImmutableEnumChecker") // nobody writes to it
+    @SuppressWarnings("ImmutableEnumChecker") // the array is never modified
     private final byte[] name;
 
     @SuppressWarnings("ImmutableEnumChecker")
@@ -57,12 +60,12 @@ enum Field {
         System.arraycopy(this.name, 0, encoded, 1, this.name.length);
     }
 
-    /** The name as a raw string of MessagePack. Only to read. */
+    /** Returns the name encoded as a MessagePack raw string. The array must not be modified. */
     byte[] encoded() {
         return encoded;
     }
 
-    /** The field of that name; null if memberlist has none. */
+    /** Returns the field with the given name, or null if memberlist has no such field. */
     static @Nullable Field named(byte[] bytes, int from, int to) {
         if (from == to) {
             return null;

@@ -4,27 +4,30 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Which keys that turn a member has, at the end of what it says of itself (its metadata), so that whoever hears of the member hears of its
- * keys as well, and a member that starts anew overrules what it said before:
- *
+ * The list of a member's rotating keys, appended to its metadata. Peers thus learn a member's keys together with the
+ * member itself, and a restarted member overrides its earlier list:
  * <pre>
- * other metadata │ key ids (8 each), the newest first │ their count (1) │ "DKey" (4)
+ * other metadata │ key IDs (8 each), newest first │ count (1) │ "DKey" (4)
  * </pre>
  *
- * <p>A key's id is the beginning of its SHA-256. To programs made of memberlist all of it is metadata.
+ * <p>A key's ID is the first 8 bytes of its SHA-256 hash. Other memberlist applications see the announcement as part of
+ * the metadata.
  */
 public final class KeyAnnouncement {
-    /** The newest are enough: one is in use, another comes or goes, and the fourth is another half's of a cluster. */
+    /**
+     * The maximum number of keys announced, newest first. Four are enough for the key in use, keys being added or
+     * retired, and a key from another partition of the cluster.
+     */
     public static final int MAX_KEYS = 4;
 
     private static final int MARK = 0x444b_6579;
     private static final int TRAILER = 1 + Integer.BYTES;
-    /** Bytes that an announcement takes at most. */
+    /** The maximum length of an announcement, in bytes. */
     public static final int MAX_LENGTH = MAX_KEYS * Long.BYTES + TRAILER;
 
     private KeyAnnouncement() {}
 
-    /** Metadata with the first of these ids; the same without ids. */
+    /** Returns {@code meta} with the first {@link #MAX_KEYS} IDs appended, or unchanged if there are no IDs. */
     static Bytes append(Bytes meta, long[] ids) {
         if (ids.length == 0) {
             return meta;
@@ -39,7 +42,7 @@ public final class KeyAnnouncement {
         return Bytes.wrap(all.put((byte) count).putInt(MARK).array());
     }
 
-    /** Whether metadata ends with an announcement of that key. */
+    /** Returns whether {@code meta} ends with an announcement that contains the given key ID. */
     static boolean names(Bytes meta, long id) {
         int count = count(meta);
         var bytes = ByteBuffer.wrap(meta.array());
@@ -51,7 +54,7 @@ public final class KeyAnnouncement {
         return false;
     }
 
-    /** Metadata without the announcement. */
+    /** Returns {@code meta} without its key announcement. */
     public static Bytes strip(Bytes meta) {
         int count = count(meta);
         return count == 0
@@ -59,7 +62,7 @@ public final class KeyAnnouncement {
                 : Bytes.wrap(Arrays.copyOf(meta.array(), meta.length() - TRAILER - count * Long.BYTES));
     }
 
-    /** Ids in an announcement; 0 where there is none. */
+    /** Returns the number of IDs in the announcement, or 0 if there is no announcement. */
     private static int count(Bytes meta) {
         if (meta.length() < TRAILER) {
             return 0;

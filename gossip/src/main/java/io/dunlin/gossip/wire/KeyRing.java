@@ -14,17 +14,22 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a cluster. Everything is encrypted with the primary, and what any of them opens is accepted, so that a key is changed without
- * a loss by three steps, each taken on all nodes before the next: {@link #install} the new one, {@link #use} it, {@link #remove} the old.
- * There is always a primary; it cannot be removed.
+ * The encryption keys of a cluster. Messages are encrypted with the primary key and may be decrypted with any key. A
+ * key can therefore be rotated without message loss in three steps, each completed on all nodes before the next:
+ * {@link #install} the new key, {@link #use} it, and {@link #remove} the old one. The primary key cannot be removed.
  *
- * <p>Thread-safe. A removed key is wiped at once; a cipher that used it may hold on to what it derived from it until it is used again.
+ * <p>Thread-safe. A removed key is wiped immediately, but a cipher that used it may retain derived key material until
+ * its next use.
  */
 public final class KeyRing implements Keys, AutoCloseable {
-    /** Each packet that none opens costs an attempt with every key. */
+    /**
+     * The maximum number of keys. It is limited because a packet that cannot be decrypted costs one attempt per key.
+     */
     public static final int MAX_KEYS = 16;
 
-    /** The primary is the first; empty after {@link #close} alone. Replaced as a whole, under this ring's lock. */
+    /**
+     * The keys, primary first; empty only after {@link #close}. The list is replaced as a whole under this ring's lock.
+     */
     private volatile List<Key> keys;
 
     private KeyRing(List<Key> keys) {
@@ -32,22 +37,25 @@ public final class KeyRing implements Keys, AutoCloseable {
     }
 
     /**
-     * A ring of these keys, which are copied; a key that is given twice counts once.
+     * Creates a ring with copies of the given keys. Duplicates are ignored.
      *
-     * @throws IllegalArgumentException if a key is not of 16, 24 or 32 bytes, or there are too many
+     * @throws IllegalArgumentException if a key is not 16, 24 or 32 bytes long, or there are too many keys
      */
     public static KeyRing of(byte[] primary, byte[]... others) {
         var ring = new KeyRing(List.of(new Key(primary)));
         for (byte[] other : others) {
             if (ring.install(other) == Outcome.FULL) {
                 ring.close();
-                throw new IllegalArgumentException((1 + others.length) + " keys; at most " + MAX_KEYS);
+                throw new IllegalArgumentException(
+                        (1 + others.length) + " keys are too many: the maximum is " + MAX_KEYS);
             }
         }
         return ring;
     }
 
-    /** Accepts what is encrypted with {@code key} from now on; {@link Outcome#FULL} if there are {@value #MAX_KEYS} already. */
+    /**
+     * Adds {@code key} for decryption. Returns {@link Outcome#FULL} if the ring already has {@value #MAX_KEYS} keys.
+     */
     public synchronized Outcome install(byte[] key) {
         checkLength(key);
         if (find(key) != null) {
@@ -62,7 +70,7 @@ public final class KeyRing implements Keys, AutoCloseable {
         return Outcome.DONE;
     }
 
-    /** Encrypts with {@code key} from now on; {@link Outcome#UNKNOWN_KEY} if it is not installed. */
+    /** Makes {@code key} the primary key. Returns {@link Outcome#UNKNOWN_KEY} if it is not installed. */
     public synchronized Outcome use(byte[] key) {
         checkLength(key);
         Key primary = find(key);
@@ -79,7 +87,10 @@ public final class KeyRing implements Keys, AutoCloseable {
         return Outcome.DONE;
     }
 
-    /** Forgets {@code key}; {@link Outcome#PRIMARY_KEY} if everything is encrypted with it, {@link Outcome#UNKNOWN_KEY} if it is not installed. */
+    /**
+     * Removes and wipes {@code key}. Returns {@link Outcome#PRIMARY_KEY} if it is the primary key, or
+     * {@link Outcome#UNKNOWN_KEY} if it is not installed.
+     */
     public synchronized Outcome remove(byte[] key) {
         checkLength(key);
         Key old = find(key);
@@ -96,7 +107,7 @@ public final class KeyRing implements Keys, AutoCloseable {
         return Outcome.DONE;
     }
 
-    /** What everything is encrypted with. */
+    /** Returns the primary key, which is used for encryption. */
     @Override
     public Key primary() {
         List<Key> now = keys;
@@ -106,13 +117,16 @@ public final class KeyRing implements Keys, AutoCloseable {
         return now.getFirst();
     }
 
-    /** As they are now, the primary first; immutable, but a key that is removed later is wiped in there too. */
+    /**
+     * Returns an immutable snapshot of the keys, primary first. A key that is removed later is wiped in the snapshot
+     * too.
+     */
     @Override
     public List<Key> keys() {
         return keys;
     }
 
-    /** Wipes all keys; nothing can be encrypted or opened any more. */
+    /** Wipes all keys. Encryption and decryption fail afterwards. */
     @Override
     public synchronized void close() {
         List<Key> old = keys;
@@ -120,7 +134,7 @@ public final class KeyRing implements Keys, AutoCloseable {
         old.forEach(Key::wipe);
     }
 
-    /** The keys' fingerprints. */
+    /** Returns a string with the fingerprints of the keys. */
     @Override
     public String toString() {
         return "KeyRing" + keys;
@@ -135,29 +149,29 @@ public final class KeyRing implements Keys, AutoCloseable {
         return null;
     }
 
-    /** Whether a key can have so many bytes: 16, 24 or 32. */
+    /** Returns whether {@code bytes} is a valid key length: 16, 24 or 32. */
     public static boolean isKeyLength(int bytes) {
         return bytes == 16 || bytes == 24 || bytes == 32;
     }
 
     private static void checkLength(byte[] key) {
         if (!isKeyLength(key.length)) {
-            throw new IllegalArgumentException("a key is 16, 24 or 32 bytes long, not " + key.length);
+            throw new IllegalArgumentException("invalid key length " + key.length + ": expected 16, 24 or 32 bytes");
         }
     }
 
-    /** How a change of the ring ended. */
+    /** The result of a change to the ring. */
     public enum Outcome {
         DONE,
-        /** It was so already. */
+        /** The ring was already in the requested state. */
         UNCHANGED,
         UNKNOWN_KEY,
-        /** The primary is not removed: nobody could read us any more. */
+        /** The key is the primary key, which cannot be removed because outgoing messages are encrypted with it. */
         PRIMARY_KEY,
         FULL
     }
 
-    /** A key, known by its fingerprint: it is never printed. */
+    /** An AES key. It is identified by its fingerprint, and the key material is never printed. */
     public static final class Key implements SecretKey {
         private static final long serialVersionUID = 1;
 
@@ -172,21 +186,23 @@ public final class KeyRing implements Keys, AutoCloseable {
                 byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
                 this.id = ByteBuffer.wrap(digest).getLong();
             } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every JDK has SHA-256", e);
+                throw new IllegalStateException("SHA-256 is not available in this JDK", e);
             }
         }
 
-        /** The first hexadecimal digits of the key's SHA-256: tells keys of a ring apart, and tells nothing of the key. */
+        /**
+         * Returns the first hexadecimal digits of the key's SHA-256 hash, which identify the key without revealing it.
+         */
         public String fingerprint() {
             return HexFormat.of().toHexDigits((int) (id >>> 32));
         }
 
-        /** The first bytes of the key's SHA-256. */
+        /** Returns the first 8 bytes of the key's SHA-256 hash. */
         long id() {
             return id;
         }
 
-        /** How many times something was encrypted with it here. */
+        /** Returns the number of messages that this process has encrypted with the key. */
         public long sealed() {
             return sealed.get();
         }
@@ -209,7 +225,7 @@ public final class KeyRing implements Keys, AutoCloseable {
             return "RAW";
         }
 
-        /** A copy of the key; null once it was removed, which makes a cipher refuse it. */
+        /** Returns a copy of the key material, or null once the key has been removed, which makes ciphers reject it. */
         @Override
         public synchronized byte @Nullable [] getEncoded() {
             return bytes == null ? null : bytes.clone();
@@ -223,7 +239,7 @@ public final class KeyRing implements Keys, AutoCloseable {
         }
 
         private void writeObject(ObjectOutputStream out) throws NotSerializableException {
-            throw new NotSerializableException("a key");
+            throw new NotSerializableException("a gossip key must not be serialized");
         }
 
         @Override

@@ -2,11 +2,11 @@ package io.dunlin.gossip.wire;
 
 import java.util.List;
 
-/** What a member encrypts and opens by. Thread-safe. */
+/** The keys with which a member encrypts and decrypts. Thread-safe. */
 public sealed interface Keys permits KeyRing, TurningKeys {
-    /** By this whoever is nobody in particular is spoken to. */
+    /** Returns the key that encrypts messages for which no more specific key applies. */
     KeyRing.Key primary();
 
-    /** What any of these encrypted is opened; in the order in which they are tried. */
+    /** Returns the keys accepted for decryption, in the order in which they are tried. */
     List<KeyRing.Key> keys();
 }

@@ -5,9 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Arrays;
 
 /**
- * The name of a cluster, which keeps those apart that gossip on one network; not a secret. In front of packets and of what opens a stream,
- * and authenticated where there is encryption:
- *
+ * The name of a cluster, which separates clusters that gossip on the same network. It is not secret. The label precedes
+ * every packet and the first message of every stream, and is authenticated if encryption is enabled:
  * <pre>
  *   244 | length, 1 byte | label, 1 to 255 bytes
  * </pre>
@@ -18,11 +17,12 @@ final class Label {
     private final byte[] text;
     private final byte[] header;
 
-    /** An empty {@code label} is none. */
+    /** Creates a label. An empty string means no label. */
     Label(String label) {
         this.text = label.getBytes(UTF_8);
         if (text.length > MAX_LENGTH) {
-            throw new IllegalArgumentException("label of " + text.length + " bytes; at most " + MAX_LENGTH);
+            throw new IllegalArgumentException(
+                    "label of " + text.length + " bytes is too long: the maximum is " + MAX_LENGTH);
         }
         this.header = new byte[text.length == 0 ? 0 : 2 + text.length];
         if (text.length > 0) {
@@ -32,23 +32,26 @@ final class Label {
         }
     }
 
-    /** Only to read. */
+    /** Returns the label in UTF-8. The array must not be modified. */
     byte[] text() {
         return text;
     }
 
-    /** What goes in front; empty for none. Only to read. */
+    /** Returns the header to prepend, which is empty if there is no label. The array must not be modified. */
     byte[] header() {
         return header;
     }
 
-    /** Checks that this label, or none if this is none, is in front of {@code bytes}; returns where they go on. */
+    /**
+     * Checks that {@code bytes} starts with this label, or with no label if this one is empty. Returns the offset after
+     * the header.
+     */
     int pass(byte[] bytes) throws ProtocolException {
         boolean isHere =
                 bytes.length >= header.length && Arrays.equals(bytes, 0, header.length, header, 0, header.length);
         boolean isAnother = header.length == 0 && bytes.length > 0 && (bytes[0] & 0xff) == MessageType.LABEL;
         if (!isHere || isAnother) {
-            throw new ProtocolException(Refused.WRONG_LABEL, "not this cluster's label");
+            throw new ProtocolException(Refused.WRONG_LABEL, "label does not match this cluster's label");
         }
         return header.length;
     }

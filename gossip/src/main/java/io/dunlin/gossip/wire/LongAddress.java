@@ -7,8 +7,9 @@ import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An IPv4 address that came in 16 bytes, as members tell theirs that listen on all addresses. memberlist compares the bytes ({@code aliveNode} in its
- * state.go): passed on in 4 it would be another address, of another member by the same name. Here it is equal to one that came in 4.
+ * An IPv4 address that was received in its 16-byte form, which members that listen on the wildcard address use.
+ * memberlist compares the raw bytes ({@code aliveNode} in state.go), so relaying the address in 4 bytes would cause a
+ * name conflict. Within this library it equals the same address received in 4 bytes.
  */
 final class LongAddress extends InetSocketAddress {
     private static final long serialVersionUID = 1;
@@ -18,7 +19,7 @@ final class LongAddress extends InetSocketAddress {
         super(address, port);
     }
 
-    /** The address in {@code raw}, which remembers how long it was; null if that is no address. */
+    /** Returns the address in {@code raw}, preserving its encoded length, or null if it is not a valid address. */
     static @Nullable InetSocketAddress of(byte[] raw, int port) {
         try {
             InetAddress address = InetAddress.getByAddress(raw);
@@ -30,7 +31,7 @@ final class LongAddress extends InetSocketAddress {
         }
     }
 
-    /** IPv4 in IPv6's clothes (RFC 4291, section 2.5.5.2). */
+    /** Returns the IPv4-mapped IPv6 form of the address (RFC 4291, section 2.5.5.2). */
     byte[] bytes() {
         var bytes = new byte[LENGTH];
         bytes[10] = (byte) 0xff;

@@ -8,19 +8,21 @@ import static io.dunlin.gossip.wire.LzwEncoder.MIN_WIDTH;
 import java.util.Arrays;
 
 /**
- * Undoes {@link LzwEncoder}, and what Go's does. A code stands for bytes that were written before, so the table holds where in the output
- * they are: nothing is kept twice, and no code can stand for more than there is.
+ * Decompresses the output of {@link LzwEncoder} and of Go's compress/lzw. Each code stands for bytes that were already
+ * written, so the table stores only their position in the output. No data is duplicated, and no code can expand to more
+ * than the existing output.
  *
- * <p>Not thread-safe: it keeps its table, of 32 KiB.
+ * <p>Not thread-safe, because the table (32 KiB) is reused.
  */
 final class LzwDecoder {
     private final int[] starts = new int[1 << MAX_WIDTH];
     private final int[] lengths = new int[1 << MAX_WIDTH];
 
     /**
-     * Decompresses {@code in} from {@code from} up to the end code, which must come before {@code to}; what follows it is ignored, as Go does.
+     * Decompresses {@code in} from {@code from} to the end code, which must occur before {@code to}. Trailing bytes are
+     * ignored, as in Go.
      *
-     * @param allowance what it may become is taken from there, also if it fails
+     * @param allowance the budget that is charged for the output, even if decompression fails
      */
     byte[] decode(byte[] in, int from, int to, Allowance allowance) throws ProtocolException {
         int max = allowance.left();
@@ -30,12 +32,12 @@ final class LzwDecoder {
         long bits = 0;
         int bitCount = 0;
         int width = MIN_WIDTH;
-        int last = END; // the code that the next one defines: what came before it, and its own first byte
-        int lastLength = 0; // of what the code before stood for; 0 if the next one defines nothing
+        int last = END; // the entry that the next code defines: the previous output plus the next code's first byte
+        int lastLength = 0; // the length of the previous code's output; 0 if the next code defines no entry
         while (true) {
             while (bitCount < width) {
                 if (position == to) {
-                    throw new ProtocolException(Refused.TRUNCATED, "compressed bytes end without an end code");
+                    throw new ProtocolException(Refused.TRUNCATED, "compressed data has no end code");
                 }
                 bits |= (long) (in[position++] & 0xff) << bitCount;
                 bitCount += 8;
@@ -53,7 +55,7 @@ final class LzwDecoder {
                 continue;
             }
             if (code > last) {
-                throw new ProtocolException(Refused.MALFORMED, "a code that stands for nothing yet");
+                throw new ProtocolException(Refused.MALFORMED, "undefined LZW code");
             }
             if (lastLength > 0) {
                 starts[last] = length - lastLength;
@@ -76,7 +78,7 @@ final class LzwDecoder {
                 if (width < MAX_WIDTH) {
                     width++;
                 } else {
-                    // full: it stays as it is until it is cleared
+                    // the table is full, and stays unchanged until a clear code
                     last--;
                     lastLength = 0;
                 }
@@ -84,7 +86,10 @@ final class LzwDecoder {
         }
     }
 
-    /** Within {@code out}; a code that is used as soon as it is defined ends with the byte that it begins with, which is only now written. */
+    /**
+     * Copies within {@code out}. The ranges overlap if a code is used immediately after it is defined, because its last
+     * byte is its own first byte.
+     */
     private static void copy(byte[] out, int from, int to, int size) {
         if (from + size <= to) {
             System.arraycopy(out, from, out, to, size);

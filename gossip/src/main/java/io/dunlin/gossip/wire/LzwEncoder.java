@@ -3,10 +3,11 @@ package io.dunlin.gossip.wire;
 import java.util.Arrays;
 
 /**
- * Compresses by LZW in the variant of Go's compress/lzw with the least significant bit first and literals of 8 bits: codes begin with 9
- * bits and grow up to 12; 256 clears the table, 257 ends; the first code is a clear, and the table is cleared when it is full.
+ * An LZW compressor compatible with Go's compress/lzw, with least significant bit first and 8-bit literals. Codes grow
+ * from 9 to 12 bits. Code 256 clears the table, and code 257 ends the data. The output starts with a clear code, and
+ * the table is cleared whenever it is full.
  *
- * <p>Not thread-safe: it keeps its table, of 64 KiB.
+ * <p>Not thread-safe, because the table (64 KiB) is reused.
  */
 final class LzwEncoder {
     static final int CLEAR = 256;
@@ -16,10 +17,16 @@ final class LzwEncoder {
     private static final int LAST_CODE = (1 << MAX_WIDTH) - 1;
     private static final byte[] NONE = new byte[0];
 
-    /** Open addressing; an entry is prefix code (12 bits), byte (8), code of both (12), and 0 is none, as no pair has code 0. */
+    /**
+     * An open-addressing hash table. An entry packs the prefix code (12 bits), the next byte (8) and the code of the
+     * pair (12). 0 marks an empty slot, because no pair has code 0.
+     */
     private final int[] table = new int[4 << MAX_WIDTH];
 
-    /** Of {@link #table}, the part in use: a short text needs few entries, and clearing them all would take longer than it. */
+    /**
+     * The number of slots of {@link #table} in use. Short input needs few slots, and clearing the whole table would
+     * take longer than compressing it.
+     */
     private int entries;
 
     private byte[] out = NONE;
@@ -29,7 +36,10 @@ final class LzwEncoder {
     private int width;
     private int lastCode;
 
-    /** A length that no {@code length} bytes exceed when compressed: 12 bits for each, a clear for each full table, and both ends. */
+    /**
+     * Returns an upper bound on the compressed size of {@code length} bytes: 12 bits per byte, a clear code per full
+     * table, and the first and last code.
+     */
     static int maxLength(int length) {
         return length + length / 2 + length / 1024 + 16;
     }
@@ -45,7 +55,8 @@ final class LzwEncoder {
         bits = 0;
         bitCount = 0;
         int pairs = Math.min(in.length, 1 << MAX_WIDTH);
-        entries = Integer.highestOneBit(pairs | 64) << 2; // at least twice as many, at most all
+        // at least twice the number of pairs, and at most the whole table
+        entries = Integer.highestOneBit(pairs | 64) << 2;
         clear();
         write(CLEAR);
         if (in.length > 0) {
@@ -60,11 +71,14 @@ final class LzwEncoder {
         if (bitCount > 0) {
             put();
         }
-        this.out = NONE; // it is the caller's
+        this.out = NONE; // do not retain the caller's array
         return length > out.length ? -1 : length;
     }
 
-    /** Adds a byte to what {@code prefix} stands for; if that is not in the table, writes it, and begins anew with the byte. */
+    /**
+     * Extends the current sequence by one byte and returns its code. If the extended sequence is not in the table,
+     * writes {@code prefix} and starts a new sequence with that byte.
+     */
     private int next(int prefix, int literal) {
         int pair = prefix << 8 | literal;
         int slot = slot(pair);
@@ -85,7 +99,7 @@ final class LzwEncoder {
         return (pair * 0x9E37_79B1 >>> 16 & entries - 1);
     }
 
-    /** Takes the next code; false if there was none left, and all begin anew. */
+    /** Allocates the next code. Returns false if the codes were exhausted and the table was cleared. */
     private boolean growOrClear() {
         lastCode++;
         if (lastCode == 1 << width) {
@@ -117,7 +131,7 @@ final class LzwEncoder {
         if (length < out.length) {
             out[length] = (byte) bits;
         }
-        length++; // beyond the end it counts on, which tells that it did not fit
+        length++; // keep counting past the end, so that the overflow is detected
         bits >>>= 8;
         bitCount -= 8;
     }

@@ -5,23 +5,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message of memberlist's protocol, in packets and on streams. Numbers that are unsigned 32 bits on the wire (sequence numbers,
- * incarnations) are held in a {@code long} of 0 to 2^32 − 1.
+ * A message of the memberlist protocol, sent in a packet or on a stream. Unsigned 32-bit wire values (sequence numbers
+ * and incarnations) are held in a {@code long} from 0 to 2^32 − 1.
  */
 public sealed interface Message {
-    /** The longest {@link Alive#meta}, in bytes. */
+    /** The maximum length of {@link Alive#meta}, in bytes. */
     int MAX_META = 512;
 
-    /** Who asked for a probe, which protocol versions above 2 say so that the answer finds its way. Null fields are not sent. */
+    /**
+     * The originator of a probe, which protocol versions above 2 include so that the response can be routed back. Null
+     * fields are not sent.
+     */
     record Source(
             @Nullable InetSocketAddress address, @Nullable String node) {
         public static final Source UNKNOWN = new Source(null, null);
     }
 
-    /** Asks {@code node} for an {@link Ack}. A node of another name stays silent. */
+    /** Requests an {@link Ack} from {@code node}. A receiver with a different name does not respond. */
     record Ping(long sequence, String node, Source source) implements Message {}
 
-    /** Asks the receiver to probe {@code node} at {@code target}; with {@code nack}, to say so when that did not answer in time. */
+    /**
+     * Asks the receiver to probe {@code node} at {@code target}. If {@code nack} is true, the receiver responds with a
+     * {@link Nack} when the probe times out.
+     */
     record IndirectPing(long sequence, InetSocketAddress target, String node, boolean nack, Source source)
             implements Message {}
 
@@ -34,23 +40,26 @@ public sealed interface Message {
     record Alive(long incarnation, String node, InetSocketAddress address, Bytes meta, Versions versions)
             implements Message {}
 
-    /** {@code from} equal to {@code node}: it left of its own will. */
+    /** Declares a node dead. If {@code from} equals {@code node}, the node left gracefully. */
     record Dead(long incarnation, String node, String from) implements Message {}
 
-    /** What the layers above send; memberlist looks at none of it. */
+    /** An application message, which is opaque to the membership protocol. */
     record User(Bytes data) implements Message {}
 
-    /** On streams alone: all that the sender knows of its members, and what the layer above adds. Answered by the same, once. */
+    /**
+     * The sender's full member list and application state. Sent only on streams. The peer responds with one message of
+     * the same type.
+     */
     record PushPull(boolean join, List<NodeState> nodes, Bytes userState) implements Message {}
 
-    /** On streams alone: why the peer refuses. */
+    /** An error response that says why the peer rejected a request. Sent only on streams. */
     record Refusal(String error) implements Message {}
 
-    /** A member as {@link PushPull} tells of it. */
+    /** The state of one member in a {@link PushPull} message. */
     record NodeState(
             String name, InetSocketAddress address, Bytes meta, long incarnation, State state, Versions versions) {}
 
-    /** In the order of their numbers on the wire. */
+    /** The state of a member. The constants are in the order of their wire values. */
     enum State {
         ALIVE,
         SUSPECT,
@@ -58,6 +67,9 @@ public sealed interface Message {
         LEFT
     }
 
-    /** Ranges of versions that a node speaks, and those it speaks now: of memberlist's protocol and of the layer above (delegate). */
+    /**
+     * The supported version ranges and current versions of a node, for the memberlist protocol and for the application
+     * layer (delegate).
+     */
     record Versions(int protocolMin, int protocolMax, int protocol, int delegateMin, int delegateMax, int delegate) {}
 }

@@ -20,15 +20,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message as it stands in a packet: a byte of type, then a map of fields in MessagePack; a user message is raw. A field that is missing
- * is its type's zero, as in Go; an address of another length than 4 or 16 bytes is malformed, a missing one too where a message is about it.
+ * Encodes and decodes a single message in a packet: a type byte followed by a MessagePack map of fields, or by the raw
+ * payload for a user message. A missing field has its type's zero value, as in Go. An address is malformed if it is not
+ * 4 or 16 bytes long, or if it is missing from a message that requires it.
  */
 public final class MessageCodec {
-    /** The longest name of a node, in bytes of UTF-8: memberlist has no limit, the longest host name is shorter. */
+    /** The maximum length of a node name, in bytes of UTF-8. memberlist has no limit, but any host name fits. */
     public static final int MAX_NAME = 255;
-    /** The longest text of a {@link Refusal} that is read, in bytes. */
+    /** The maximum accepted length of the text of a {@link Refusal}, in bytes. */
     static final int MAX_ERROR = 4096;
-    /** The longest payload of an {@link Ack}, in bytes: as long as a packet. */
+    /** The maximum length of the payload of an {@link Ack}, in bytes, which equals the maximum packet size. */
     static final int MAX_PAYLOAD = 0xffff;
 
     static final long MAX_UNSIGNED_32 = 0xffff_ffffL;
@@ -41,7 +42,8 @@ public final class MessageCodec {
     /**
      * Encodes a message for {@link PacketCodec#encode}.
      *
-     * @throws IllegalArgumentException if it is one for streams alone, or has a value that the wire cannot carry
+     * @throws IllegalArgumentException if the message is valid only on streams, or has a value that the wire format
+     *     cannot represent
      */
     public static byte[] encode(Message message) {
         return switch (message) {
@@ -66,7 +68,7 @@ public final class MessageCodec {
             }
             case PushPull _, Refusal _ ->
                 throw new IllegalArgumentException(
-                        message.getClass().getSimpleName() + " goes over streams, not in packets");
+                        message.getClass().getSimpleName() + " must be sent on a stream, not in a packet");
         };
     }
 
@@ -80,7 +82,7 @@ public final class MessageCodec {
     }
 
     private static byte[] encode(IndirectPing ping) {
-        // the sources' names sort between SeqNo and Target
+        // the Source* field names sort between SeqNo and Target
         MsgPackWriter out = begin(MessageType.INDIRECT_PING, 5 + fields(ping.source()))
                 .field(Field.NACK)
                 .bool(ping.nack())
@@ -157,7 +159,8 @@ public final class MessageCodec {
     static byte[] name(String name) {
         byte[] bytes = name.getBytes(UTF_8);
         if (bytes.length > MAX_NAME) {
-            throw new IllegalArgumentException("name of " + bytes.length + " bytes; at most " + MAX_NAME + ": " + name);
+            throw new IllegalArgumentException(
+                    "name of " + bytes.length + " bytes exceeds the maximum of " + MAX_NAME + ": " + name);
         }
         return bytes;
     }
@@ -165,14 +168,14 @@ public final class MessageCodec {
     static byte[] address(InetSocketAddress address) {
         InetAddress ip = address.getAddress();
         if (ip == null) {
-            throw new IllegalArgumentException("an address that was not resolved: " + address);
+            throw new IllegalArgumentException("cannot encode the unresolved address " + address);
         }
         return address instanceof LongAddress it ? it.bytes() : ip.getAddress();
     }
 
     static MsgPackWriter bytes(MsgPackWriter out, Bytes bytes, int max) {
         if (bytes.length() > max) {
-            throw new IllegalArgumentException(bytes.length() + " bytes in a field of at most " + max);
+            throw new IllegalArgumentException(bytes.length() + " bytes exceed the field's maximum length of " + max);
         }
         return out.raw(bytes.array());
     }
@@ -190,22 +193,24 @@ public final class MessageCodec {
 
     private static byte octet(int version) {
         if (version >>> 8 != 0) {
-            throw new IllegalArgumentException("version " + version + "; 0 to 255");
+            throw new IllegalArgumentException("invalid version " + version + ": expected 0 to 255");
         }
         return (byte) version;
     }
 
     static long unsigned32(long value) {
         if (value >>> 32 != 0) {
-            throw new IllegalArgumentException("number " + value + "; 0 to " + MAX_UNSIGNED_32);
+            throw new IllegalArgumentException("invalid number " + value + ": expected 0 to " + MAX_UNSIGNED_32);
         }
         return value;
     }
 
-    /** The message in {@code bytes} from its type at {@code from} on. What comes after it before {@code to} is ignored, as Go does. */
+    /**
+     * Decodes the message whose type byte is at {@code from}. Trailing bytes before {@code to} are ignored, as in Go.
+     */
     static Message decode(byte[] bytes, int from, int to) throws ProtocolException {
         if (from == to) {
-            throw new ProtocolException(Refused.TRUNCATED, "no type of message");
+            throw new ProtocolException(Refused.TRUNCATED, "missing message type");
         }
         int type = bytes[from] & 0xff;
         var in = new MsgPackReader(bytes, from + 1, to);
@@ -217,7 +222,7 @@ public final class MessageCodec {
             case MessageType.SUSPECT, MessageType.DEAD -> accusation(type, in);
             case MessageType.ALIVE -> alive(in);
             case MessageType.USER -> new User(Bytes.wrap(Arrays.copyOfRange(bytes, from + 1, to)));
-            default -> throw new ProtocolException(Refused.UNKNOWN_TYPE, "type of message " + type);
+            default -> throw new ProtocolException(Refused.UNKNOWN_TYPE, "unknown message type " + type);
         };
     }
 
@@ -339,11 +344,12 @@ public final class MessageCodec {
         return (int) in.unsigned(MAX_PORT);
     }
 
-    /** 4 or 16 bytes, or none. */
+    /** Reads an address of 4 or 16 bytes, or an empty one. */
     static byte[] address(MsgPackReader in) throws ProtocolException {
         byte[] raw = in.raw(16);
         if (raw.length != 0 && raw.length != 4 && raw.length != 16) {
-            throw new ProtocolException(Refused.MALFORMED, "an address of " + raw.length + " bytes");
+            throw new ProtocolException(
+                    Refused.MALFORMED, "invalid address of " + raw.length + " bytes: expected 4 or 16");
         }
         return raw;
     }
@@ -351,19 +357,22 @@ public final class MessageCodec {
     static InetSocketAddress required(byte[] address, int port) throws ProtocolException {
         InetSocketAddress required = LongAddress.of(address, port);
         if (required == null) {
-            throw new ProtocolException(Refused.MALFORMED, "no address where one was due");
+            throw new ProtocolException(Refused.MALFORMED, "missing required address");
         }
         return required;
     }
 
-    /** All zero for an empty one: memberlist has them missing from a node that it knows nothing of. */
+    /**
+     * Reads the versions. An empty field yields all zeros, because memberlist omits the versions of a node when it does
+     * not know them.
+     */
     static Versions versions(MsgPackReader in) throws ProtocolException {
         byte[] raw = in.raw(VERSIONS);
         if (raw.length == 0) {
             return UNKNOWN_VERSIONS;
         }
         if (raw.length != VERSIONS) {
-            throw new ProtocolException(Refused.MALFORMED, "not 6 versions, but " + raw.length);
+            throw new ProtocolException(Refused.MALFORMED, "expected 6 version bytes, found " + raw.length);
         }
         return new Versions(raw[0] & 0xff, raw[1] & 0xff, raw[2] & 0xff, raw[3] & 0xff, raw[4] & 0xff, raw[5] & 0xff);
     }

@@ -1,6 +1,9 @@
 package io.dunlin.gossip.wire;
 
-/** The first byte of a message: its type, or that of an envelope around others. Append only, as memberlist's are. */
+/**
+ * The first byte of a message, which identifies the message or envelope type. The values are memberlist's; new ones are
+ * only appended.
+ */
 final class MessageType {
     static final int PING = 0;
     static final int INDIRECT_PING = 1;
@@ -12,7 +15,7 @@ final class MessageType {
     static final int COMPOUND = 7;
     static final int USER = 8;
     static final int COMPRESSED = 9;
-    /** On streams alone: an encrypted packet begins with the encryption's version. */
+    /** Used only on streams. An encrypted packet starts with the encryption version instead. */
     static final int ENCRYPTED = 10;
 
     static final int NACK = 11;

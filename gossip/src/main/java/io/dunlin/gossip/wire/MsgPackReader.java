@@ -8,11 +8,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads MessagePack as Go's decoder does into a struct: whatever form a number or a string of bytes was written in will do, nil is the
- * type's zero, unknown fields are passed over. In ranges it is strict. Allocates nothing for a length before its bytes are there.
+ * Reads MessagePack the way Go's decoder fills a struct: any encoding of a number or byte string is accepted, nil
+ * yields the zero value, and unknown fields are skipped. Value ranges are checked strictly. Memory is never allocated
+ * for a declared length before the bytes are present.
  */
 final class MsgPackReader {
-    /** Fields that a map may have; memberlist's largest has 8, and later versions may add some. */
+    /** The maximum number of fields in a map. memberlist's largest message has 8, and later versions may add more. */
     static final int MAX_FIELDS = 64;
 
     private static final byte[] NONE = new byte[0];
@@ -35,7 +36,9 @@ final class MsgPackReader {
         return end - position;
     }
 
-    /** The number of fields of a map that begins here; each is a {@link #field} and a value. */
+    /**
+     * Reads a map header and returns the number of fields. Each field consists of a {@link #field} name and a value.
+     */
     int fields() throws ProtocolException {
         int lead = next();
         int count;
@@ -48,15 +51,15 @@ final class MsgPackReader {
         } else if (lead == 0xdf) {
             count = (int) Math.min(bigEndian(4), MAX_FIELDS + 1);
         } else {
-            throw malformed("no map where a message's fields begin");
+            throw malformed("expected a map of message fields");
         }
         if (count > MAX_FIELDS) {
-            throw malformed("a map of more than " + MAX_FIELDS + " fields");
+            throw malformed("map has more than " + MAX_FIELDS + " fields");
         }
         return count;
     }
 
-    /** A field's name; null for one that is none of memberlist's. */
+    /** Reads a field name. Returns null if it is not one of memberlist's fields. */
     @Nullable
     Field field() throws ProtocolException {
         int length = rawLength();
@@ -65,7 +68,7 @@ final class MsgPackReader {
         return field;
     }
 
-    /** An integer of 0 to {@code max}. */
+    /** Reads an integer in the range 0 to {@code max}. */
     long unsigned(long max) throws ProtocolException {
         int lead = next();
         long value = switch (lead) {
@@ -73,19 +76,19 @@ final class MsgPackReader {
             case 0xcc -> bigEndian(1);
             case 0xcd -> bigEndian(2);
             case 0xce -> bigEndian(4);
-            case 0xcf, 0xd3 -> bigEndian(8); // beyond 2^63 it is negative, and refused as such
+            case 0xcf, 0xd3 -> bigEndian(8); // values from 2^63 read as negative, and are rejected below
             case 0xd0 -> (byte) bigEndian(1);
             case 0xd1 -> (short) bigEndian(2);
             case 0xd2 -> (int) bigEndian(4);
             default -> {
                 if (lead >= 0x80) {
-                    throw malformed("no integer, or a negative one, where one was due");
+                    throw malformed("expected a non-negative integer");
                 }
                 yield lead;
             }
         };
         if (value < 0 || value > max) {
-            throw malformed("an integer out of its range");
+            throw malformed("integer is out of range");
         }
         return value;
     }
@@ -94,11 +97,11 @@ final class MsgPackReader {
         return switch (next()) {
             case 0xc3 -> true;
             case 0xc2, 0xc0 -> false;
-            default -> throw malformed("no boolean where one was due");
+            default -> throw malformed("expected a boolean");
         };
     }
 
-    /** A string of up to {@code max} bytes, which must be UTF-8. */
+    /** Reads a UTF-8 string of up to {@code max} bytes. */
     String text(int max) throws ProtocolException {
         int length = rawLength(max);
         int from = position;
@@ -117,16 +120,16 @@ final class MsgPackReader {
                     .decode(ByteBuffer.wrap(bytes, from, length))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw malformed("a string that is not UTF-8");
+            throw malformed("string is not valid UTF-8");
         }
     }
 
-    /** A copy of up to {@code max} bytes; nil is none. */
+    /** Reads a byte string of up to {@code max} bytes into a new array. Nil yields an empty array. */
     byte[] raw(int max) throws ProtocolException {
         return take(rawLength(max));
     }
 
-    /** A copy of the next {@code length} bytes, whatever they are. */
+    /** Returns a copy of the next {@code length} bytes without interpreting them. */
     byte[] take(int length) throws ProtocolException {
         if (length > remaining()) {
             throw truncated();
@@ -135,7 +138,10 @@ final class MsgPackReader {
         return length == 0 ? NONE : Arrays.copyOfRange(bytes, position - length, position);
     }
 
-    /** The length of a string of bytes that begins at {@link #position} then, and is wholly there. */
+    /**
+     * Reads the header of a byte string and returns its length. The complete string is then available at
+     * {@link #position}.
+     */
     int rawLength() throws ProtocolException {
         int lead = next();
         long length;
@@ -147,7 +153,7 @@ final class MsgPackReader {
                 case 0xc4, 0xd9 -> bigEndian(1);
                 case 0xc5, 0xda -> bigEndian(2);
                 case 0xc6, 0xdb -> bigEndian(4);
-                default -> throw malformed("no string where one was due");
+                default -> throw malformed("expected a string");
             };
         }
         if (length > remaining()) {
@@ -156,7 +162,7 @@ final class MsgPackReader {
         return (int) length;
     }
 
-    /** Passes over {@code length} bytes, which {@link #rawLength} said are there. */
+    /** Skips {@code length} bytes, whose presence {@link #rawLength} has verified. */
     void pass(int length) {
         position += length;
     }
@@ -164,12 +170,12 @@ final class MsgPackReader {
     private int rawLength(int max) throws ProtocolException {
         int length = rawLength();
         if (length > max) {
-            throw malformed("a string longer than its field may be");
+            throw malformed("string exceeds the field's maximum length");
         }
         return length;
     }
 
-    /** Passes over a value of any kind. */
+    /** Skips a value of any type. */
     void skip() throws ProtocolException {
         var skipper = new MsgPackSkipper();
         skipper.begin(position, 1, end);
@@ -202,6 +208,6 @@ final class MsgPackReader {
     }
 
     private static ProtocolException truncated() {
-        return new ProtocolException(Refused.TRUNCATED, "it ends too early");
+        return new ProtocolException(Refused.TRUNCATED, "message is truncated");
     }
 }

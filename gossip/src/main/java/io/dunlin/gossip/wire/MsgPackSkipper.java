@@ -1,15 +1,18 @@
 package io.dunlin.gossip.wire;
 
 /**
- * Passes over values of MessagePack without looking at them, and goes on where it stopped when more bytes are there. Counts what is still to
- * come instead of descending: depth costs nothing.
+ * Skips MessagePack values incrementally, resuming when more bytes arrive. It counts the outstanding values instead of
+ * recursing, so deep nesting uses no stack.
  */
 final class MsgPackSkipper {
     private int position;
     private long values;
     private int limit;
 
-    /** {@code count} values from {@code start} on; each takes a byte at least, and they must end at {@code limit} or before. */
+    /**
+     * Prepares to skip {@code count} values from offset {@code start}. Each value takes at least one byte, and all must
+     * end at or before {@code limit}.
+     */
     void begin(int start, long count, int limit) throws ProtocolException {
         this.position = start;
         this.values = count;
@@ -17,16 +20,16 @@ final class MsgPackSkipper {
         checkLimit();
     }
 
-    /** Where the next value begins; after all, where they end. */
+    /** Returns the offset of the next value, or the end of the last value once all have been skipped. */
     int position() {
         return position;
     }
 
     /**
-     * Passes what is there.
+     * Skips as many values as have arrived.
      *
-     * @param end up to where {@code bytes} have come
-     * @return whether all values were passed; if not, {@code end} is too early
+     * @param end the offset up to which {@code bytes} is valid
+     * @return true if all values were skipped, or false if more bytes are needed
      */
     boolean pass(byte[] bytes, int end) throws ProtocolException {
         while (values > 0) {
@@ -63,10 +66,10 @@ final class MsgPackSkipper {
     }
 
     private static ProtocolException tooLong() {
-        return new ProtocolException(Refused.TRUNCATED, "a value claims more bytes than there can be");
+        return new ProtocolException(Refused.TRUNCATED, "declared length of a value exceeds the limit");
     }
 
-    /** Bytes of the length that follows the lead byte. */
+    /** Returns the size of the length field that follows the lead byte. */
     private static int lengthSize(int lead) {
         return switch (lead) {
             case 0xc4, 0xc7, 0xd9 -> 1;
@@ -76,17 +79,17 @@ final class MsgPackSkipper {
         };
     }
 
-    /** Bytes of the value itself, without the values in it. */
+    /** Returns the size of a value's own payload, excluding nested values. */
     private static long payload(int lead, long length) throws ProtocolException {
         if (lead < 0xa0 || lead >= 0xe0) {
-            return 0; // small integers, maps and arrays
+            return 0; // fixint, fixmap and fixarray
         }
         if (lead < 0xc0) {
             return lead & 0x1f;
         }
         return switch (lead) {
             case 0xc4, 0xc5, 0xc6, 0xd9, 0xda, 0xdb -> length;
-            case 0xc7, 0xc8, 0xc9 -> 1 + length; // extensions have a type
+            case 0xc7, 0xc8, 0xc9 -> 1 + length; // an extension value has a type byte
             case 0xcc, 0xd0 -> 1;
             case 0xcd, 0xd1, 0xd4 -> 2;
             case 0xd5 -> 3;
@@ -95,7 +98,7 @@ final class MsgPackSkipper {
             case 0xcb, 0xcf, 0xd3 -> 8;
             case 0xd7 -> 9;
             case 0xd8 -> 17;
-            case 0xc1 -> throw new ProtocolException(Refused.MALFORMED, "0xc1 begins no value");
+            case 0xc1 -> throw new ProtocolException(Refused.MALFORMED, "invalid MessagePack lead byte 0xc1");
             default -> 0; // nil, booleans, and the large maps and arrays
         };
     }

@@ -3,8 +3,9 @@ package io.dunlin.gossip.wire;
 import java.util.Arrays;
 
 /**
- * Writes MessagePack as memberlist's encoder does: strings and bytes in the old raw family, never str8 or bin; unsigned integers in the
- * shortest unsigned form, those of a signed type in the shortest signed one. Fields are written in the order of their names.
+ * Writes MessagePack exactly as memberlist's encoder does. Strings and byte arrays use the legacy raw family, never
+ * str8 or bin. Integers use the shortest unsigned or signed form, according to their Go type. Fields are written in
+ * name order.
  */
 final class MsgPackWriter {
     private byte[] bytes;
@@ -22,14 +23,14 @@ final class MsgPackWriter {
         return length;
     }
 
-    /** A byte outside of MessagePack: a message's type. */
+    /** Writes a single unencoded byte, such as a message type. */
     MsgPackWriter type(int type) {
         room(1);
         bytes[length++] = (byte) type;
         return this;
     }
 
-    /** Bytes outside of MessagePack, as they are. */
+    /** Writes bytes without MessagePack encoding. */
     MsgPackWriter append(byte[] data) {
         return append(data, data.length);
     }
@@ -41,7 +42,7 @@ final class MsgPackWriter {
         return this;
     }
 
-    /** A map of up to 15 fields begins. */
+    /** Writes the header of a map with up to 15 fields. */
     MsgPackWriter map(int fields) {
         return type(0x80 | fields);
     }
@@ -50,7 +51,7 @@ final class MsgPackWriter {
         return append(field.encoded());
     }
 
-    /** Of an unsigned type of 32 bits or fewer. */
+    /** Writes a value of an unsigned Go type of up to 32 bits. */
     MsgPackWriter unsigned(long value) {
         if (value < 0x80) {
             return type((int) value);
@@ -61,7 +62,7 @@ final class MsgPackWriter {
         return value <= 0xffff ? number(0xcd, value, 2) : number(0xce, value, 4);
     }
 
-    /** Of a signed type, and not negative. */
+    /** Writes a non-negative value of a signed Go type. */
     MsgPackWriter signed(int value) {
         if (value < 0x80) {
             return type(value);

@@ -6,31 +6,29 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages in a packet, from the outside in:
- *
+ * Encodes and decodes packets. The layers, from outermost to innermost, are:
  * <pre>
  *   label                     if the cluster has one
- *   encryption                if there is a key ring; the label's text is authenticated with it
- *   [12] CRC-32, 4 bytes      if the receiver is known to understand it (protocol 5); of all that follows
- *   [9] {Algo, Buf}           if compressed it is shorter
- *   [7] count, 1 byte | count × length, 2 bytes | messages       if there is more than one
+ *   encryption                if there is a key ring; the label is authenticated data
+ *   [12] CRC-32, 4 bytes      of everything that follows, if the receiver supports it (protocol 5)
+ *   [9] {Algo, Buf}           if compression makes the packet shorter
+ *   [7] count, 1 byte | count × length, 2 bytes | messages       if there is more than one message
  *   message
  * </pre>
- *
- * What arrives may have compound and compressed packets in each other, up to {@value #MAX_NESTING} deep. Not thread-safe.
+ * Received packets may nest compound and compressed envelopes up to {@value #MAX_NESTING} deep. Not thread-safe.
  */
 public final class PacketCodec {
-    /** The longest packet, and the longest that one may become when decompressed: a UDP datagram has a length of 16 bits. */
+    /** The maximum size of a packet, before and after decompression. A UDP datagram has a 16-bit length. */
     public static final int MAX_PACKET = 0xffff;
-    /** The most messages in a compound: their number is one byte. */
+    /** The maximum number of messages in a compound message, whose count is one byte. */
     public static final int MAX_COMPOUND = 255;
-    /** The most messages that are taken from one packet, however it is nested. */
+    /** The maximum number of messages accepted from one packet, across all nesting levels. */
     public static final int MAX_PARTS = 512;
-    /** Compounds and compressions around a message; memberlist's own packets have two. */
+    /** The maximum number of compound and compression envelopes around a message. memberlist uses at most two. */
     public static final int MAX_NESTING = 3;
-    /** Bytes of a compound beyond its messages. */
+    /** The fixed overhead of a compound message, in bytes. */
     public static final int COMPOUND_HEADER = 2;
-    /** Bytes of a compound for each message. */
+    /** The overhead per message in a compound message, in bytes. */
     public static final int COMPOUND_PART = 2;
 
     private static final int CRC_LENGTH = 5;
@@ -42,10 +40,13 @@ public final class PacketCodec {
     private final Compression compression = new Compression();
 
     /**
-     * @param label of the cluster, up to 255 bytes; empty for none
-     * @param keys null sends in the clear, and takes nothing else
-     * @param compress whether to compress what becomes shorter by it; compressed packets are always understood
-     * @param nonces of cryptographic strength where there are keys: an equal nonce gives texts away
+     * Creates a codec.
+     *
+     * @param label the cluster's label, up to 255 bytes, or empty for none
+     * @param keys the encryption keys, or null to send and accept only plaintext
+     * @param compress whether to compress packets when that makes them shorter; compressed packets are always accepted
+     * @param nonces the source of nonces. It must be cryptographically strong if there are keys, because a repeated
+     *     nonce reveals plaintext
      */
     public PacketCodec(String label, @Nullable Keys keys, boolean compress, RandomGenerator nonces) {
         this(new Label(label), Encryption.of(keys, Encryption.PLAIN, nonces), compress, nonces);
@@ -58,34 +59,39 @@ public final class PacketCodec {
         this.nonces = nonces;
     }
 
-    /** One that sends as a node of that protocol version does: encryption was another at version 1. */
+    /**
+     * Returns a codec that sends in the format of the given protocol version. Version 1 uses a different encryption
+     * format.
+     */
     public PacketCodec withProtocol(int protocol) {
         Keys keys = encryption == null ? null : encryption.keys();
         return new PacketCodec(label, Encryption.of(keys, Encryption.versionAt(protocol), nonces), compress, nonces);
     }
 
-    /** Bytes around a single message at most. */
+    /** Returns the maximum overhead of a packet with a single message, in bytes. */
     public int overhead() {
         return label.header().length + CRC_LENGTH + (encryption == null ? 0 : encryption.overhead());
     }
 
-    /** {@link #encode(List, boolean, KeyRing.Key) The same} with the primary key. */
+    /** Encodes a packet with the primary key. See {@link #encode(List, boolean, KeyRing.Key)}. */
     public byte[] encode(List<byte[]> messages, boolean crc) {
         return encode(messages, crc, null);
     }
 
     /**
-     * A packet of messages as {@link MessageCodec#encode} gave them. May be the very array of a message that is alone in it.
+     * Encodes a packet from messages produced by {@link MessageCodec#encode}. For a single message, the result may be
+     * that message's own array.
      *
-     * @param crc whether the receiver is known to speak protocol 5
-     * @param by what to encrypt with; null for the primary key
-     * @throws IllegalArgumentException if there are none or more than {@value #MAX_COMPOUND}, or they are too long together
+     * @param crc whether the receiver is known to support protocol version 5
+     * @param by the encryption key, or null for the primary key
+     * @throws IllegalArgumentException if there are no messages, more than {@value #MAX_COMPOUND}, or too many bytes
+     *     for a packet
      */
     public byte[] encode(List<byte[]> messages, boolean crc, KeyRing.@Nullable Key by) {
         byte[] body = messages.size() == 1 ? messages.getFirst() : compound(messages);
         if (body.length + overhead() > MAX_PACKET) {
-            throw new IllegalArgumentException(
-                    body.length + " bytes and " + overhead() + " around them; a packet has at most " + MAX_PACKET);
+            throw new IllegalArgumentException(body.length + " bytes plus " + overhead()
+                    + " bytes of overhead exceed the maximum packet size of " + MAX_PACKET);
         }
         if (compress) {
             byte[] shorter = compression.shortened(body);
@@ -112,15 +118,17 @@ public final class PacketCodec {
     private static byte[] compound(List<byte[]> messages) {
         int count = messages.size();
         if (count == 0 || count > MAX_COMPOUND) {
-            throw new IllegalArgumentException(count + " messages; a packet has 1 to " + MAX_COMPOUND);
+            throw new IllegalArgumentException(
+                    "cannot encode " + count + " messages in a packet: expected 1 to " + MAX_COMPOUND);
         }
         int length = COMPOUND_HEADER;
         for (byte[] message : messages) {
-            length += COMPOUND_PART + Math.min(message.length, MAX_PACKET); // a longer one is too long anyway
+            // capped to avoid overflow; a longer message is rejected anyway
+            length += COMPOUND_PART + Math.min(message.length, MAX_PACKET);
         }
         if (length > MAX_PACKET) {
             throw new IllegalArgumentException(
-                    "messages of " + length + " bytes together; a packet has at most " + MAX_PACKET);
+                    "messages of " + length + " bytes in total exceed the maximum packet size of " + MAX_PACKET);
         }
         var compound = new byte[length];
         compound[0] = MessageType.COMPOUND;
@@ -154,10 +162,11 @@ public final class PacketCodec {
     }
 
     /**
-     * Gives out the packet's messages in their order, each with the key that the packet was encrypted with; null where it was not.
+     * Decodes a packet and passes its messages to {@code out} in order, each with the key that decrypted the packet, or
+     * null for plaintext.
      *
-     * @return null if all was understood; else the first reason why not. Other messages of a compound may have been given out: as memberlist
-     *     does, one that is refused is passed over
+     * @return null if the whole packet was valid, or otherwise the first error. As in memberlist, an invalid part of a
+     *     compound message is skipped, so other parts may have been delivered
      */
     public @Nullable Refused decode(byte[] packet, Sink out) {
         if (packet.length > MAX_PACKET) {
@@ -186,24 +195,24 @@ public final class PacketCodec {
             return from;
         }
         if (bytes.length - from < CRC_LENGTH) {
-            throw new ProtocolException(Refused.TRUNCATED, "it ends within its CRC");
+            throw new ProtocolException(Refused.TRUNCATED, "packet is truncated in its CRC");
         }
         int crc = 0;
         for (int i = 1; i < CRC_LENGTH; i++) {
             crc = crc << 8 | bytes[from + i] & 0xff;
         }
         if (crc != crc(bytes, from + CRC_LENGTH, bytes.length)) {
-            throw new ProtocolException(Refused.BAD_CRC, "damaged on its way");
+            throw new ProtocolException(Refused.BAD_CRC, "CRC mismatch");
         }
         return from + CRC_LENGTH;
     }
 
-    /** Takes what is in a packet. */
+    /** Receives the messages of a packet. */
     public interface Sink {
         void accept(Message message, KeyRing.@Nullable Key by);
     }
 
-    /** What one packet may cost, and what became of it. */
+    /** The state of decoding one packet: its resource limits and its first error. */
     private final class Unpacking {
         private final Sink out;
         private final KeyRing.@Nullable Key by;
@@ -216,7 +225,7 @@ public final class PacketCodec {
             this.by = by;
         }
 
-        /** Calls itself at most {@value #MAX_NESTING} deep. */
+        /** Unpacks a message or envelope, recursing at most {@value #MAX_NESTING} levels. */
         void unpack(byte[] bytes, int from, int to, int depth) throws ProtocolException {
             int type = from == to ? -1 : bytes[from] & 0xff;
             if (type != MessageType.COMPOUND && type != MessageType.COMPRESSED) {
@@ -224,7 +233,8 @@ public final class PacketCodec {
                 return;
             }
             if (depth == MAX_NESTING) {
-                throw new ProtocolException(Refused.NESTED_TOO_DEEP, "nested more than " + MAX_NESTING + " deep");
+                throw new ProtocolException(
+                        Refused.NESTED_TOO_DEEP, "envelopes are nested more than " + MAX_NESTING + " deep");
             }
             if (type == MessageType.COMPOUND) {
                 unpackCompound(bytes, from, to, depth);
@@ -238,16 +248,17 @@ public final class PacketCodec {
             int count = to - from < COMPOUND_HEADER ? 0 : bytes[from + 1] & 0xff;
             int at = from + COMPOUND_HEADER + COMPOUND_PART * count;
             if (at > to) {
-                throw new ProtocolException(Refused.TRUNCATED, "a compound ends within its lengths");
+                throw new ProtocolException(Refused.TRUNCATED, "compound message is truncated in its length table");
             }
             for (int i = 0; i < count; i++) {
                 int lengthAt = from + COMPOUND_HEADER + COMPOUND_PART * i;
                 int length = (bytes[lengthAt] & 0xff) << 8 | bytes[lengthAt + 1] & 0xff;
                 if (length > to - at) {
-                    throw new ProtocolException(Refused.TRUNCATED, "a compound ends within a message");
+                    throw new ProtocolException(Refused.TRUNCATED, "compound message is truncated in one of its parts");
                 }
                 if (++parts > MAX_PARTS) {
-                    throw new ProtocolException(Refused.TOO_MANY_PARTS, "more than " + MAX_PARTS + " messages");
+                    throw new ProtocolException(
+                            Refused.TOO_MANY_PARTS, "packet has more than " + MAX_PARTS + " messages");
                 }
                 try {
                     unpack(bytes, at, at + length, depth + 1);

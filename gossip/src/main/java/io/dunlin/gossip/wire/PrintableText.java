@@ -1,13 +1,13 @@
 package io.dunlin.gossip.wire;
 
 /**
- * Text from other machines, files or programs, made fit for a log or a terminal. Whoever chooses a name could otherwise begin a line of the log with
- * it, or steer the terminal that shows it.
+ * Sanitizes text from other machines, files or programs for a log or a terminal. Otherwise, an attacker who controls a
+ * name could forge log lines or send escape sequences to the terminal.
  */
 public final class PrintableText {
     private PrintableText() {}
 
-    /** Returns the same text with a blank for each character that {@link #isPrintable} refuses. */
+    /** Returns {@code text} with a space in place of each character that {@link #isPrintable} rejects. */
     public static String of(String text) {
         int i = 0;
         while (i < text.length() && isPrintable(text.charAt(i))) {
@@ -24,8 +24,9 @@ public final class PrintableText {
     }
 
     /**
-     * Whether a character neither ends a line nor changes how the text around it is shown: no control character, of which a terminal obeys those from
-     * U+0080 on as well (ECMA-48), no separator of lines, and none that turns the direction of writing (Unicode UAX 9).
+     * Returns whether a character neither ends a line nor changes how surrounding text is displayed. This excludes
+     * control characters, including those from U+0080 that terminals also interpret (ECMA-48), line and paragraph
+     * separators, and bidirectional controls (Unicode UAX 9).
      */
     public static boolean isPrintable(char c) {
         return !Character.isISOControl(c)

@@ -1,6 +1,9 @@
 package io.dunlin.gossip.wire;
 
-/** Bytes that are no message. Has no stack trace: it is made for hostile input, whose rate others decide. */
+/**
+ * Thrown when received bytes are not a valid message. It has no stack trace, because an attacker controls how often it
+ * is thrown.
+ */
 public final class ProtocolException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -12,16 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All that a node knows:
- *
+ * Encodes and decodes the push/pull message, which carries a node's full state:
  * <pre>
- *   [6] {Nodes, UserStateLen, Join} | nodes × {Name, Addr, Port, Meta, Incarnation, State, Vsn} | user state, as it is
+ *   [6] {Nodes, UserStateLen, Join} | nodes × {Name, Addr, Port, Meta, Incarnation, State, Vsn} | raw user state
  * </pre>
- *
- * Both lengths and the state are of a signed type in Go.
+ * Nodes, UserStateLen and State have signed types in Go.
  */
 final class PushPullCodec {
-    /** A node with an address alone: what its list may take of memory is bounded by the bytes that came. */
+    /**
+     * The encoded size of a node that has only an address. It bounds the initial capacity of the node list by the bytes
+     * actually received.
+     */
     private static final int SHORTEST_NODE = 11;
 
     private static final int EXPECTED_NODE = 128;
@@ -33,8 +34,9 @@ final class PushPullCodec {
         int nodes = state.nodes().size();
         int userState = state.userState().length();
         if (nodes > StreamCodec.MAX_NODES || userState > StreamCodec.MAX_USER_STATE) {
-            throw new IllegalArgumentException(nodes + " nodes and " + userState + " bytes of state; at most "
-                    + StreamCodec.MAX_NODES + " and " + StreamCodec.MAX_USER_STATE);
+            throw new IllegalArgumentException(
+                    nodes + " nodes and " + userState + " bytes of user state are too much: the limits are "
+                            + StreamCodec.MAX_NODES + " and " + StreamCodec.MAX_USER_STATE);
         }
         MsgPackWriter out = new MsgPackWriter(64 + EXPECTED_NODE * nodes + userState)
                 .type(MessageType.PUSH_PULL)
@@ -48,7 +50,7 @@ final class PushPullCodec {
         for (NodeState node : state.nodes()) {
             encode(out, node);
             if (out.length() > StreamCodec.MAX_CLEAR - userState) {
-                throw new IllegalArgumentException("a push/pull of more than " + StreamCodec.MAX_CLEAR + " bytes");
+                throw new IllegalArgumentException("push/pull message exceeds " + StreamCodec.MAX_CLEAR + " bytes");
             }
         }
         return out.append(state.userState().array()).toBytes();
@@ -72,11 +74,16 @@ final class PushPullCodec {
                 .raw(bytes(node.versions()));
     }
 
-    /** @param mostNodes that there is memory for */
+    /**
+     * Decodes a push/pull message.
+     *
+     * @param mostNodes the maximum number of nodes for which there is memory
+     */
     static PushPull decode(MsgPackReader in, int mostNodes) throws ProtocolException {
         Header header = header(in);
         if (header.nodes > mostNodes) {
-            throw new ProtocolException(Refused.TOO_LONG, header.nodes + " nodes, with memory for " + mostNodes);
+            throw new ProtocolException(
+                    Refused.TOO_LONG, header.nodes + " nodes exceed the memory-based limit of " + mostNodes);
         }
         var nodes = new ArrayList<NodeState>(Math.min(header.nodes, in.remaining() / SHORTEST_NODE));
         for (int i = 0; i < header.nodes; i++) {
@@ -125,6 +132,6 @@ final class PushPullCodec {
                 name, MessageCodec.required(address, port), Bytes.wrap(meta), incarnation, state, versions);
     }
 
-    /** What tells how much follows. */
+    /** The header of a push/pull message, which gives the sizes of the parts that follow. */
     record Header(boolean join, int nodes, int userState) {}
 }

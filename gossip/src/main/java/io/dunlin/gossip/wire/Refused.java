@@ -1,31 +1,37 @@
 package io.dunlin.gossip.wire;
 
-/** Why bytes are no message for us. Append only: counters are kept by it. */
+/** The reason why received bytes could not be decoded. Each reason has a counter, so new constants must be appended. */
 public enum Refused {
-    /** Longer than anything that is allowed. */
+    /** The message exceeds a size limit. */
     TOO_LONG,
-    /** Ends before it is complete. */
+    /** The message is incomplete. */
     TRUNCATED,
-    /** Not memberlist's dialect, or a value out of its range. */
+    /** The message is not in memberlist's format, or a value is out of range. */
     MALFORMED,
-    /** Another cluster's label, or one where we have none, or none where we have one. */
+    /** The label differs from this cluster's label, or only one side has a label. */
     WRONG_LABEL,
-    /** In the clear, and we have a key ring. */
+    /** The message is plaintext, but this member has a key ring. */
     NOT_ENCRYPTED,
-    /** Encrypted, and we have no key ring. Seen on streams alone: in a packet it looks like any other nonsense. */
+    /**
+     * The message is encrypted, but this member has no key ring. This is detectable only on streams; an encrypted
+     * packet just appears malformed.
+     */
     ENCRYPTED,
-    /** None of the ring's keys opens it. A ping in the clear may look like this too, as its type is the number of an encryption. */
+    /**
+     * No installed key can decrypt the message. A plaintext ping can also cause this, because its type byte equals an
+     * encryption version.
+     */
     NO_KEY_FITS,
-    /** Damaged on its way. */
+    /** The checksum does not match, so the packet was corrupted in transit. */
     BAD_CRC,
-    /** No type of message that we know, or one that has no place there. */
+    /** The message type is unknown, or not valid on this transport. */
     UNKNOWN_TYPE,
-    /** Compressed by something else than LZW. */
+    /** The message is compressed with an algorithm other than LZW. */
     UNSUPPORTED_COMPRESSION,
-    /** Small on the wire, and larger than allowed once it is decompressed. */
+    /** The message exceeds the size limit when it is decompressed. */
     DECOMPRESSES_TOO_LARGE,
-    /** Compounds in compounds, or compressed again and again. */
+    /** Compound or compression envelopes are nested too deeply. */
     NESTED_TOO_DEEP,
-    /** More messages than a packet may carry. */
+    /** The packet contains more messages than allowed. */
     TOO_MANY_PARTS
 }

@@ -17,38 +17,39 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message on a stream, from the outside in:
- *
+ * Encodes and decodes messages on a stream. The layers, from outermost to innermost, are:
  * <pre>
- *   label                             if the cluster has one, and this opens the stream: a reply has none
- *   [10] length, 4 bytes | encryption if there is a key ring; these five bytes and the label's text are authenticated with it
- *   [9] {Algo, Buf}                   if compression is on, even where it makes it longer
+ *   label                             if the cluster has one; only on requests, not on responses
+ *   [10] length, 4 bytes | encryption if there is a key ring; these five bytes and the label are authenticated data
+ *   [9] {Algo, Buf}                   if compression is enabled, even when the result is longer
  *   [6] …                             push/pull: see {@link PushPullCodec}
  *   [8] {UserMsgLen} | bytes          user message
  *   [0], [2]                          ping and ack, as in packets
- *   [13] {Error}                      refusal
+ *   [13] {Error}                      error response
  * </pre>
- *
  * Not thread-safe.
  */
 public final class StreamCodec {
-    /** The longest encrypted or compressed message that memberlist takes, in bytes. */
+    /** The maximum size of an encrypted or compressed message that memberlist accepts, in bytes. */
     public static final int MAX_WRAPPED = 20 << 20;
-    /** The longest message in the clear, and the longest that a compressed one may become. */
+    /** The maximum size of a plain message, and of a compressed message after decompression, in bytes. */
     public static final int MAX_CLEAR = 40 << 20;
-    /** The longest user message. */
+    /** The maximum size of a user message, in bytes. */
     public static final int MAX_USER_MESSAGE = 20 << 20;
-    /** The most bytes that the layers above may add to a push/pull. */
+    /** The maximum size of the application state in a push/pull message, in bytes. */
     public static final int MAX_USER_STATE = 20 << 20;
-    /** The most nodes in a push/pull. */
+    /** The maximum number of nodes in a push/pull message. */
     public static final int MAX_NODES = 1 << 20;
 
     static final int ENCRYPTED_HEADER = 5;
 
-    /** Of the heap, for what a compressed message becomes. */
+    /** The divisor of the heap size that limits the size of a decompressed message. */
     private static final int CLEAR_SHARE = 16;
 
-    /** A node of a push/pull takes a few hundred bytes of memory, and may have come in eleven: all together take no more than a tenth of the heap. */
+    /**
+     * The heap required per node of a push/pull message, in bytes. A node encoded in eleven bytes can take a few
+     * hundred in memory; this limits all nodes to a tenth of the heap.
+     */
     private static final int HEAP_FOR_NODE = 4096;
 
     private final Label label;
@@ -58,7 +59,10 @@ public final class StreamCodec {
     private final long maxHeap;
     private final Compression compression = new Compression();
 
-    /** See {@link PacketCodec#PacketCodec}. Takes the longest messages; see {@link #withHeap}. */
+    /**
+     * Creates a codec that accepts messages up to the protocol's limits; see {@link #withHeap} for lower ones. The
+     * parameters are those of {@link PacketCodec#PacketCodec}.
+     */
     public StreamCodec(String label, @Nullable Keys keys, boolean compress, RandomGenerator nonces) {
         this(new Label(label), Encryption.of(keys, Encryption.PLAIN, nonces), compress, nonces, Long.MAX_VALUE);
     }
@@ -72,7 +76,10 @@ public final class StreamCodec {
         this.maxHeap = maxHeap;
     }
 
-    /** One that sends as a node of that protocol version does: encryption was another at version 1. */
+    /**
+     * Returns a codec that sends in the format of the given protocol version. Version 1 uses a different encryption
+     * format.
+     */
     public StreamCodec withProtocol(int protocol) {
         Keys keys = encryption == null ? null : encryption.keys();
         return new StreamCodec(
@@ -80,9 +87,10 @@ public final class StreamCodec {
     }
 
     /**
-     * One that takes no message which would become too much for a process with so much memory: 20 KB can become 40 MiB, and these a million nodes.
+     * Returns a codec that rejects messages too large for the given heap once decoded. A message of 20 KB can
+     * decompress to 40 MiB, which can hold a million nodes.
      *
-     * @param maxHeap in bytes
+     * @param maxHeap the maximum heap size of the process, in bytes
      */
     public StreamCodec withHeap(long maxHeap) {
         return new StreamCodec(label, encryption, compress, nonces, maxHeap);
@@ -96,32 +104,32 @@ public final class StreamCodec {
         return (int) Math.min(MAX_NODES, maxHeap / HEAP_FOR_NODE);
     }
 
-    /** Finds the end of a message in a stream, whichever side sent it. */
+    /** Creates a framer that finds the end of a request or response in a stream. */
     public StreamFramer newFramer() {
         return new StreamFramer();
     }
 
-    /** {@link #encode(Message, KeyRing.Key) The same} with the primary key. */
+    /** Encodes a request with the primary key. See {@link #encode(Message, KeyRing.Key)}. */
     public byte[] encode(Message message) {
         return encode(message, null);
     }
 
     /**
-     * What opens a stream: a push/pull, a user message or a ping.
+     * Encodes the request that opens a stream: a push/pull, a user message or a ping.
      *
-     * @param by what to encrypt with; null for the primary key
-     * @throws IllegalArgumentException if it is none that goes over streams, or too long
+     * @param by the encryption key, or null for the primary key
+     * @throws IllegalArgumentException if the message type is not valid on streams, or the message is too long
      */
     public byte[] encode(Message message, KeyRing.@Nullable Key by) {
         return encode(message, by, label.header());
     }
 
-    /** {@link #encodeReply(Message, KeyRing.Key) The same} with the primary key. */
+    /** Encodes a response with the primary key. See {@link #encodeReply(Message, KeyRing.Key)}. */
     public byte[] encodeReply(Message message) {
         return encodeReply(message, null);
     }
 
-    /** What answers on a stream: a push/pull, an ack or a refusal. */
+    /** Encodes a response on a stream: a push/pull, an ack or a refusal. */
     public byte[] encodeReply(Message message, KeyRing.@Nullable Key by) {
         return encode(message, by, Bytes.EMPTY.array());
     }
@@ -135,7 +143,8 @@ public final class StreamCodec {
         int length = encryption == null ? body.length : encryption.sealedLength(body.length);
         int max = isWrapped ? MAX_WRAPPED : MAX_CLEAR;
         if (length > max) {
-            throw new IllegalArgumentException("a message of " + length + " bytes; a stream takes " + max);
+            throw new IllegalArgumentException(
+                    "message of " + length + " bytes is too long for a stream: the maximum is " + max);
         }
         if (encryption == null && header.length == 0) {
             return body;
@@ -160,8 +169,8 @@ public final class StreamCodec {
             case User user -> {
                 byte[] data = user.data().array();
                 if (data.length > MAX_USER_MESSAGE) {
-                    throw new IllegalArgumentException(
-                            "a user message of " + data.length + " bytes; at most " + MAX_USER_MESSAGE);
+                    throw new IllegalArgumentException("user message of " + data.length
+                            + " bytes is too long: the maximum is " + MAX_USER_MESSAGE);
                 }
                 yield new MsgPackWriter(32 + data.length)
                         .type(MessageType.USER)
@@ -182,19 +191,21 @@ public final class StreamCodec {
             case Ack ack -> MessageCodec.encode(ack);
             case IndirectPing _, Nack _, Suspect _, Alive _, Dead _ ->
                 throw new IllegalArgumentException(
-                        message.getClass().getSimpleName() + " goes in packets, not over streams");
+                        message.getClass().getSimpleName() + " must be sent in a packet, not on a stream");
         };
     }
 
-    /** What a stream was opened with, and the key that it was encrypted with: null where it was not. */
+    /** A decoded request and the key that decrypted it, which is null for plaintext. */
     public record Request(Message message, KeyRing.@Nullable Key by) {}
 
-    /** What a peer opened a stream with, of the length that a {@link StreamFramer} found. */
+    /**
+     * Decodes the request that opened a stream. {@code message} must have the length that a {@link StreamFramer} found.
+     */
     public Request decode(byte[] message) throws ProtocolException {
         return decode(message, label.pass(message));
     }
 
-    /** What a peer answered on a stream that we opened. */
+    /** Decodes a peer's response on a stream that this member opened. */
     public Message decodeReply(byte[] message) throws ProtocolException {
         return decode(message, 0).message();
     }
@@ -211,7 +222,7 @@ public final class StreamCodec {
             at = 0;
             type = typeAt(bytes, at);
         } else if (encryption != null) {
-            throw new ProtocolException(Refused.NOT_ENCRYPTED, "not encrypted, and we have a key ring");
+            throw new ProtocolException(Refused.NOT_ENCRYPTED, "message is not encrypted, but encryption is required");
         }
         if (type == MessageType.COMPRESSED) {
             bytes = compression.decompressed(bytes, at, bytes.length, new Allowance(mostClear()));
@@ -224,17 +235,18 @@ public final class StreamCodec {
             case MessageType.USER -> user(new MsgPackReader(bytes, at + 1, bytes.length));
             case MessageType.REFUSAL -> refusal(new MsgPackReader(bytes, at + 1, bytes.length));
             case MessageType.PING, MessageType.ACK -> MessageCodec.decode(bytes, at, bytes.length);
-            default -> throw new ProtocolException(Refused.UNKNOWN_TYPE, "type of message " + type + " on a stream");
+            default ->
+                throw new ProtocolException(Refused.UNKNOWN_TYPE, "unexpected message type " + type + " on a stream");
         };
         return new Request(content, by);
     }
 
     private Encryption.Opened decrypt(byte[] message, int from) throws ProtocolException {
         if (encryption == null) {
-            throw new ProtocolException(Refused.ENCRYPTED, "encrypted, and we have no key ring");
+            throw new ProtocolException(Refused.ENCRYPTED, "message is encrypted, but no key ring is configured");
         }
         if (message.length - from < ENCRYPTED_HEADER) {
-            throw new ProtocolException(Refused.TRUNCATED, "it ends within its length");
+            throw new ProtocolException(Refused.TRUNCATED, "encrypted message is truncated in its length field");
         }
         byte[] lengthHeader = Arrays.copyOfRange(message, from, from + ENCRYPTED_HEADER);
         return encryption.open(message, from + ENCRYPTED_HEADER, message.length, lengthHeader, label.text());
@@ -242,7 +254,7 @@ public final class StreamCodec {
 
     private static int typeAt(byte[] bytes, int at) throws ProtocolException {
         if (at == bytes.length) {
-            throw new ProtocolException(Refused.TRUNCATED, "no type of message");
+            throw new ProtocolException(Refused.TRUNCATED, "missing message type");
         }
         return bytes[at] & 0xff;
     }
@@ -251,7 +263,7 @@ public final class StreamCodec {
         return new User(Bytes.wrap(in.take(userLength(in))));
     }
 
-    /** Of the bytes that follow a user message's header. */
+    /** Reads the header of a user message and returns the length of its payload. */
     static int userLength(MsgPackReader in) throws ProtocolException {
         int length = 0;
         for (int fields = in.fields(); fields > 0; fields--) {

@@ -1,23 +1,24 @@
 package io.dunlin.gossip.wire;
 
 /**
- * Finds the end of the message at the beginning of a stream while its bytes come in. There is no length in front of it unless it is
- * encrypted: the values have to be passed over. Keeps its place, so that each byte of a large one is looked at once.
+ * Finds the end of the first message in a stream as its bytes arrive. Only encrypted messages have a length prefix; for
+ * the others, the MessagePack values must be skipped. The framer remembers its position, so each byte is examined only
+ * once.
  *
- * <p>Not thread-safe; for one message.
+ * <p>Not thread-safe. Each instance frames one message.
  */
 public final class StreamFramer {
-    /** More of the stream has to come. */
+    /** Indicates that more bytes are needed. */
     public static final int INCOMPLETE = -1;
-    /** It is no message, or longer than allowed: the stream is to be closed. */
+    /** Indicates that the message is malformed or too long, and that the stream must be closed. */
     public static final int MALFORMED = -2;
 
-    /** The longest map of fields in front of others, and the longest message that is nothing but such a map. */
+    /** The maximum length of a header map, and of a message that consists only of a map, in bytes. */
     static final int MAX_FIELDS_LENGTH = 1 << 17;
 
     private final MsgPackSkipper values = new MsgPackSkipper();
     private Step step = Step.LABEL;
-    /** Where the next step begins; at the end, where the message ends. */
+    /** The offset at which the next step starts, or the end of the message after the last step. */
     private int position;
 
     private int type;
@@ -28,9 +29,9 @@ public final class StreamFramer {
     private enum Step {
         LABEL,
         TYPE,
-        /** Of an encrypted message. */
+        /** The length prefix of an encrypted message. */
         LENGTH,
-        /** The only map of a message, or the one that tells what follows. */
+        /** The message's only map, or the header map that describes what follows. */
         FIELDS,
         NODES,
         END,
@@ -38,10 +39,11 @@ public final class StreamFramer {
     }
 
     /**
-     * Told each time that more of the stream is there.
+     * Returns the length of the message. Call this whenever more bytes have arrived.
      *
-     * @param bytes the stream from its beginning, of which {@code length} bytes have come
-     * @return the message's length in bytes, or {@link #INCOMPLETE}, or {@link #MALFORMED}; once it is one of the latter, it stays so
+     * @param bytes the stream from its start; the first {@code length} bytes are valid
+     * @return the length of the message in bytes, {@link #INCOMPLETE} or {@link #MALFORMED}; any result other than
+     *     {@code INCOMPLETE} is final
      */
     public int messageLength(byte[] bytes, int length) {
         try {
@@ -60,7 +62,7 @@ public final class StreamFramer {
         }
     }
 
-    /** Takes a step; false if what it needs is not there yet. */
+    /** Performs the next step. Returns false if it needs more bytes. */
     private boolean advance(byte[] bytes, int length) throws ProtocolException {
         return switch (step) {
             case LABEL -> label(bytes, length);
@@ -96,7 +98,8 @@ public final class StreamFramer {
             case MessageType.COMPRESSED -> fieldsOf(StreamCodec.MAX_WRAPPED);
             case MessageType.PUSH_PULL, MessageType.USER, MessageType.PING, MessageType.ACK, MessageType.REFUSAL ->
                 fieldsOf(MAX_FIELDS_LENGTH);
-            default -> throw new ProtocolException(Refused.UNKNOWN_TYPE, "type of message " + type + " on a stream");
+            default ->
+                throw new ProtocolException(Refused.UNKNOWN_TYPE, "unexpected message type " + type + " on a stream");
         }
         return true;
     }
@@ -115,7 +118,7 @@ public final class StreamFramer {
             claimed = claimed << 8 | bytes[position++] & 0xff;
         }
         if (claimed > StreamCodec.MAX_WRAPPED) {
-            throw new ProtocolException(Refused.TOO_LONG, "an encrypted message of " + claimed + " bytes");
+            throw new ProtocolException(Refused.TOO_LONG, "encrypted message of " + claimed + " bytes is too long");
         }
         position += (int) claimed;
         step = Step.END;

@@ -5,37 +5,47 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's keys where they turn by themselves: beside the ring, whose keys are enough to get in, those that change. They are handed in from
- * outside, come from no message of gossip's own, and may be others with each member for a while.
+ * A member's keys under automatic key rotation: the rotating keys, plus the key ring, whose keys are sufficient to
+ * join. Rotating keys are supplied by the application, never by gossip messages, and may temporarily differ between
+ * members.
  *
- * <p>What is said to a member is encrypted with the newest key that it has {@linkplain KeyAnnouncement announced} and this one has too; without
- * one, because it is new here, or forgot all, or is made of memberlist, with the ring's primary. So a key is in use between two as soon as
- * both have it, whatever others have, and nobody has to switch at a moment. What is opened says nothing of what is sent: all keys are accepted.
+ * <p>A message to a member is encrypted with the newest local key that the member has {@linkplain KeyAnnouncement
+ * announced}. If there is none, because the member is new, has lost its keys or runs plain memberlist, the ring's
+ * primary key is used. Two members thus use a new key as soon as both have it, and no coordinated switch is needed. All
+ * keys are accepted for decryption, regardless of which one is used for sending.
  *
  * <p>Thread-safe.
  */
 public final class TurningKeys implements Keys, AutoCloseable {
-    /** Each packet that none opens costs an attempt with every key. */
+    /**
+     * The maximum number of rotating keys. It is limited because a packet that cannot be decrypted costs one attempt
+     * per key.
+     */
     public static final int MAX_KEYS = 8;
 
     private final KeyRing ring;
-    /** The newest first. Replaced as a whole, under this object's lock. */
+    /** The rotating keys, newest first. The list is replaced as a whole under this object's lock. */
     private volatile List<KeyRing.Key> turning = List.of();
 
-    /** @param ring stays the caller's, and may be changed while in use */
+    /**
+     * Creates an instance without rotating keys.
+     *
+     * @param ring the key ring, which the caller still owns and may modify while in use
+     */
     public TurningKeys(KeyRing ring) {
         this.ring = ring;
     }
 
     /**
-     * Has these keys from now on, beside the ring's. Others are told by {@link #announce} alone. Those it had before and that are not among
-     * these are wiped, so they should have been followed for longer than a packet is on its way.
+     * Replaces the rotating keys. Other members learn of them only through {@link #announce}. Previous keys that are
+     * not in the list are wiped, so their successors should have been in use for longer than a packet is in flight.
      *
-     * @param newestFirst 16, 24 or 32 bytes each, copied; up to {@value #MAX_KEYS}
+     * @param newestFirst up to {@value #MAX_KEYS} keys of 16, 24 or 32 bytes each; they are copied
      */
     public synchronized void turn(List<byte[]> newestFirst) {
         if (newestFirst.size() > MAX_KEYS) {
-            throw new IllegalArgumentException(newestFirst.size() + " keys that turn; at most " + MAX_KEYS);
+            throw new IllegalArgumentException(
+                    newestFirst.size() + " rotating keys are too many: the maximum is " + MAX_KEYS);
         }
         List<KeyRing.Key> before = turning;
         var next = new ArrayList<KeyRing.Key>();
@@ -56,13 +66,13 @@ public final class TurningKeys implements Keys, AutoCloseable {
         return null;
     }
 
-    /** What the ring encrypts with. */
+    /** Returns the key ring's primary key. */
     @Override
     public KeyRing.Key primary() {
         return ring.primary();
     }
 
-    /** Those that turn, the newest first, then the ring's. */
+    /** Returns the rotating keys, newest first, followed by the ring's keys. */
     @Override
     public List<KeyRing.Key> keys() {
         var all = new ArrayList<>(turning);
@@ -70,7 +80,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
         return all;
     }
 
-    /** By what a member is spoken to that says {@code meta} of itself. */
+    /** Returns the key for encrypting messages to a member with the metadata {@code meta}. */
     public KeyRing.Key keyFor(Bytes meta) {
         for (KeyRing.Key key : turning) {
             if (KeyAnnouncement.names(meta, key.id())) {
@@ -80,27 +90,29 @@ public final class TurningKeys implements Keys, AutoCloseable {
         return ring.primary();
     }
 
-    /** What a member that has these keys says of itself, beside {@code meta}. */
+    /** Returns {@code meta} with an announcement of the rotating keys appended. */
     public Bytes announce(Bytes meta) {
         return KeyAnnouncement.append(
                 meta, turning.stream().mapToLong(KeyRing.Key::id).toArray());
     }
 
-    /** Packets and streams that were encrypted here with the newest; 0 if there is none. */
+    /**
+     * Returns the number of packets and stream messages encrypted with the newest rotating key, or 0 if there is none.
+     */
     public long sealedByNewest() {
         List<KeyRing.Key> now = turning;
         return now.isEmpty() ? 0 : now.getFirst().sealed();
     }
 
-    /** Wipes the keys that turn. */
+    /** Wipes the rotating keys. */
     @Override
     public void close() {
         turn(List.of());
     }
 
-    /** The keys' fingerprints. */
+    /** Returns a string with the fingerprints of the keys. */
     @Override
     public String toString() {
-        return "TurningKeys" + turning + " beside " + ring;
+        return "TurningKeys" + turning + " and " + ring;
     }
 }

@@ -1,16 +1,18 @@
 /**
- * memberlist's messages and how they look in packets and streams, as hashicorp/memberlist's agents speak at protocol versions 1 to 5. Pure:
- * bytes in, records out; no clock, no socket; it depends on the JDK alone.
+ * The messages of hashicorp/memberlist and their wire format in packets and streams, for protocol versions 1 to 5. This
+ * package only converts between bytes and records. It uses no clocks or sockets, and depends only on the JDK.
  *
- * <p>From the bottom up: {@link io.dunlin.gossip.wire.MessageCodec one message} in MessagePack, {@link io.dunlin.gossip.wire.PacketCodec a
- * packet} of some of them, {@link io.dunlin.gossip.wire.StreamCodec a message on a stream}, and {@link
- * io.dunlin.gossip.wire.StreamFramer where one ends}. Both codecs compress (LZW), encrypt, and put the cluster's label in front. What by: a {@link
- * io.dunlin.gossip.wire.KeyRing}, or one and {@link io.dunlin.gossip.wire.TurningKeys keys that turn} beside it.
+ * <p>From the bottom up, the layers are {@linkplain io.dunlin.gossip.wire.MessageCodec a single message} in
+ * MessagePack, {@linkplain io.dunlin.gossip.wire.PacketCodec a packet} of several messages,
+ * {@linkplain io.dunlin.gossip.wire.StreamCodec a message on a stream}, and
+ * {@linkplain io.dunlin.gossip.wire.StreamFramer stream framing}. The packet and stream codecs compress (LZW), encrypt,
+ * and prepend the cluster's label. Keys come from a {@link io.dunlin.gossip.wire.KeyRing}, optionally combined with
+ * {@linkplain io.dunlin.gossip.wire.TurningKeys rotating keys}.
  *
- * <p>Whatever arrives is held for hostile: each length has a cap with a name, nothing is allocated for a length before its bytes are there,
- * and bytes that are no message end in a {@link io.dunlin.gossip.wire.Refused}, to be counted, or in a {@link
- * io.dunlin.gossip.wire.ProtocolException} that carries one. Why it is written here, and where it is stricter than memberlist:
- * docs/adr/0014.
+ * <p>All input is treated as hostile. Every length has a named limit, and memory is never allocated for a declared
+ * length before the bytes are present. Invalid input yields a {@link io.dunlin.gossip.wire.Refused} reason, either
+ * directly or in a {@link io.dunlin.gossip.wire.ProtocolException}. docs/adr/0014 explains why the codec is implemented
+ * here, and where it is stricter than memberlist.
  */
 @NullMarked
 package io.dunlin.gossip.wire;

@@ -136,7 +136,7 @@ class NettyTransportTest {
         assertThatThrownBy(() -> stations.open(a.address, LONG))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("gossip cannot listen on 127.0.0.1:" + a.address.getPort())
-                .hasMessageContaining("choose another");
+                .hasMessageContaining("choose a different one");
     }
 
     @Test
@@ -157,7 +157,7 @@ class NettyTransportTest {
         assertThatThrownBy(() -> stations.open("203.0.113.1"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("203.0.113.1")
-                .hasMessageContaining("must be an address of this host");
+                .hasMessageContaining("must belong to this host");
     }
 
     @Test
@@ -190,7 +190,7 @@ class NettyTransportTest {
             var to = (InetSocketAddress) silent.getLocalSocketAddress();
 
             assertThat(((CallResult.Failed) a.call(to, "hello", true, SHORT)).why())
-                    .contains("no answer in time");
+                    .contains("timed out waiting for a response");
         }
         a.awaitNoStreams();
     }
@@ -221,7 +221,7 @@ class NettyTransportTest {
                 waiting.add(a.begin(to, "hello", true, LONG));
             }
 
-            assertThat(((CallResult.Failed) a.call(to, "hello", true)).why()).contains("calls are under way");
+            assertThat(((CallResult.Failed) a.call(to, "hello", true)).why()).contains("too many concurrent calls");
             assertThat(waiting).noneMatch(CompletableFuture::isDone);
 
             a.close();

@@ -49,7 +49,7 @@ class TableCodecTest {
         byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
         assertThatThrownBy(() -> TableCodec.decode(longer))
                 .isInstanceOf(ProtocolException.class)
-                .hasMessageContaining("1 bytes after");
+                .hasMessageContaining("1 trailing bytes after");
     }
 
     @Test
@@ -97,9 +97,10 @@ class TableCodecTest {
         byte[] bytes = Arrays.copyOf(TableCodec.encode(new Summary("n", 0)), TableCodec.MAX_MESSAGE + 1);
         assertThatThrownBy(() -> TableCodec.decode(bytes)).isInstanceOf(ProtocolException.class);
         byte[] value = TableCodec.encode(new Update(range("k", Bytes.wrap(new byte[TableCodec.MAX_VALUE + 1]))));
-        assertThatThrownBy(() -> TableCodec.decode(value)).hasMessageContaining("at most " + TableCodec.MAX_VALUE);
+        assertThatThrownBy(() -> TableCodec.decode(value))
+                .hasMessageContaining("the maximum is " + TableCodec.MAX_VALUE);
         byte[] key = TableCodec.encode(new Update(range("k".repeat(TableCodec.MAX_KEY + 1), Bytes.EMPTY)));
-        assertThatThrownBy(() -> TableCodec.decode(key)).hasMessageContaining("at most " + TableCodec.MAX_KEY);
+        assertThatThrownBy(() -> TableCodec.decode(key)).hasMessageContaining("the maximum is " + TableCodec.MAX_KEY);
     }
 
     private static RowRange range(String key, Bytes value) {

@@ -33,7 +33,7 @@ class HostPortTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> HostPort.parse(text, 7946))
                 .withMessageContaining("\"" + text + "\"")
-                .withMessageContaining("allowed");
+                .withMessageContaining("expected");
     }
 
     @Test

@@ -77,14 +77,14 @@ class KeyRingTest {
         tooMany[others.length] = SECOND;
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> KeyRing.of(FIRST, tooMany))
-                .withMessage("17 keys; at most 16");
+                .withMessage("17 keys are too many: the maximum is 16");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 15, 17, 23, 25, 31, 33, 64})
     void aKeyOfAnotherLengthIsACallersMistake(int length) {
         var key = new byte[length];
-        String message = "a key is 16, 24 or 32 bytes long, not " + length;
+        String message = "invalid key length " + length + ": expected 16, 24 or 32 bytes";
         try (var ring = KeyRing.of(FIRST)) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> KeyRing.of(key))

@@ -268,25 +268,25 @@ class MessageCodecTest {
     void whatTheWireCannotCarryIsACallersMistake() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageCodec.encode(new Nack(0x1_0000_0000L)))
-                .withMessage("number 4294967296; 0 to 4294967295");
+                .withMessage("invalid number 4294967296: expected 0 to 4294967295");
         assertThatIllegalArgumentException().isThrownBy(() -> MessageCodec.encode(new Nack(-1)));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageCodec.encode(new Suspect(1, "é".repeat(128), "n2")))
-                .withMessageContaining("name of 256 bytes; at most 255");
+                .withMessageContaining("name of 256 bytes exceeds the maximum of 255");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageCodec.encode(new Alive(1, "n1", ADDRESS, Bytes.wrap(new byte[513]), VERSIONS)))
-                .withMessage("513 bytes in a field of at most 512");
+                .withMessage("513 bytes exceed the field's maximum length of 512");
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
                         MessageCodec.encode(new Alive(1, "n1", ADDRESS, Bytes.EMPTY, new Versions(1, 256, 2, 0, 0, 0))))
-                .withMessage("version 256; 0 to 255");
+                .withMessage("invalid version 256: expected 0 to 255");
         var unresolved = InetSocketAddress.createUnresolved("node.example", 7946);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageCodec.encode(new Alive(1, "n1", unresolved, Bytes.EMPTY, VERSIONS)))
-                .withMessageContaining("was not resolved: node.example");
+                .withMessageContaining("unresolved address node.example");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageCodec.encode(new PushPull(true, List.of(), Bytes.EMPTY)))
-                .withMessage("PushPull goes over streams, not in packets");
+                .withMessage("PushPull must be sent on a stream, not in a packet");
         assertThatIllegalArgumentException().isThrownBy(() -> MessageCodec.encode(new Refusal("no")));
     }
 

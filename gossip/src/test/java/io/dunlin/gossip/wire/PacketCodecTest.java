@@ -222,7 +222,7 @@ class PacketCodecTest {
     void aLabelHas255BytesAtMost() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> labelled("é".repeat(128)))
-                .withMessage("label of 256 bytes; at most 255");
+                .withMessage("label of 256 bytes is too long: the maximum is 255");
     }
 
     @Test

@@ -27,10 +27,10 @@ class PacketLimitsTest {
         more.add(most.getFirst());
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> plain().encode(more, false))
-                .withMessage("256 messages; a packet has 1 to 255");
+                .withMessage("cannot encode 256 messages in a packet: expected 1 to 255");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> plain().encode(List.of(), false))
-                .withMessage("0 messages; a packet has 1 to 255");
+                .withMessage("cannot encode 0 messages in a packet: expected 1 to 255");
     }
 
     @Test
@@ -41,7 +41,7 @@ class PacketLimitsTest {
         assertThat(codec.encode(List.of(longest), true)).hasSize(PacketCodec.MAX_PACKET);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec.encode(List.of(new byte[longest.length + 1]), true))
-                .withMessage("65502 bytes and 34 around them; a packet has at most 65535");
+                .withMessage("65502 bytes plus 34 bytes of overhead exceed the maximum packet size of 65535");
         byte[] half = new byte[PacketCodec.MAX_PACKET / 2];
         assertThatIllegalArgumentException().isThrownBy(() -> codec.encode(List.of(half, half, half), true));
         byte[] huge = new byte[PacketCodec.MAX_PACKET + 8];

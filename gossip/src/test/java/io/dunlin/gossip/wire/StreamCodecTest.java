@@ -219,7 +219,7 @@ class StreamCodecTest {
     void packetsOfOtherKindsAreACallersMistake() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> plain("").encode(new Nack(1)))
-                .withMessage("Nack goes in packets, not over streams");
+                .withMessage("Nack must be sent in a packet, not on a stream");
     }
 
     @Test
@@ -231,7 +231,7 @@ class StreamCodecTest {
         assertThat(codec.decode(bytes).message()).isEqualTo(longest);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec.encode(new User(Bytes.wrap(new byte[StreamCodec.MAX_USER_MESSAGE + 1]))))
-                .withMessage("a user message of 20971521 bytes; at most 20971520");
+                .withMessage("user message of 20971521 bytes is too long: the maximum is 20971520");
         refuses(Refused.MALFORMED, codec, userHeader(StreamCodec.MAX_USER_MESSAGE + 1));
         refuses(Refused.TRUNCATED, codec, userHeader(StreamCodec.MAX_USER_MESSAGE));
     }
@@ -253,11 +253,13 @@ class StreamCodecTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec.encode(
                         new PushPull(false, List.of(), Bytes.wrap(new byte[StreamCodec.MAX_USER_STATE + 1]))))
-                .withMessage("0 nodes and 20971521 bytes of state; at most 1048576 and 20971520");
+                .withMessage(
+                        "0 nodes and 20971521 bytes of user state are too much: the limits are 1048576 and 20971520");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec.encode(
                         new PushPull(false, Collections.nCopies(StreamCodec.MAX_NODES + 1, NODE), Bytes.EMPTY)))
-                .withMessage("1048577 nodes and 0 bytes of state; at most 1048576 and 20971520");
+                .withMessage(
+                        "1048577 nodes and 0 bytes of user state are too much: the limits are 1048576 and 20971520");
         refuses(Refused.MALFORMED, codec, pushPullHeader(StreamCodec.MAX_NODES + 1, 0));
         refuses(Refused.MALFORMED, codec, pushPullHeader(0, StreamCodec.MAX_USER_STATE + 1));
         // nothing is made room for before it is there
@@ -310,11 +312,11 @@ class StreamCodecTest {
                 "n".repeat(255), ADDRESS, Bytes.wrap(new byte[512]), 1, State.ALIVE, new Versions(1, 5, 2, 0, 0, 0));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> plain("").encode(new PushPull(false, Collections.nCopies(60_000, node), Bytes.EMPTY)))
-                .withMessage("a push/pull of more than 41943040 bytes");
+                .withMessage("push/pull message exceeds 41943040 bytes");
         var keyed = new StreamCodec("", KeyRing.of(new byte[16]), false, new Random(1));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> keyed.encode(new PushPull(false, Collections.nCopies(30_000, node), Bytes.EMPTY)))
-                .withMessageContaining("a stream takes 20971520");
+                .withMessageContaining("too long for a stream: the maximum is 20971520");
     }
 
     private static byte[] pushPullHeader(int nodes, int userState) {
