@@ -9,29 +9,29 @@ import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code benchmarks/run} was asked for.
+ * The command-line arguments of {@code benchmarks/run}.
  *
- * @param form how long it measures
- * @param json where JMH's own results go; null: nowhere
- * @param jvm further arguments of the JVMs that measure
- * @param benchmarks regular expressions, one of which a benchmark's name has to contain; none: all
- * @param helps whether only the help is wanted
+ * @param form the length of the run
+ * @param json the file for JMH's JSON results, or null to write none
+ * @param jvm additional arguments for the forked JVMs
+ * @param benchmarks regular expressions that select benchmarks by name; if empty, all are run
+ * @param helps whether to print only the help text
  */
 record Arguments(Form form, @Nullable Path json, List<String> jvm, List<String> benchmarks, boolean helps) {
     static final String HELP = """
             benchmarks/run [--short | --long] [--json FILE] [--jvm ARGUMENT]... [REGEX]...
-            Measures the data path with JMH. Fails if a benchmark fails, or allocates and may not.
+            Run the JMH benchmarks of the data path. Fails if a benchmark fails or allocates unexpectedly.
 
-              --short            one JVM and a few short iterations each: for CI, shows that they work (default)
-              --long             five JVMs and longer iterations each: for figures
-              --json FILE        JMH's own results; benchmarks/target/results.json without it
-              --jvm ARGUMENT     to the JVMs that measure, as --jvm -XX:+UseParallelGC
-              REGEX              only benchmarks whose name contains it, as ForwardingTable or Path.*outbound
+              --short            one fork and a few short iterations, as a smoke test for CI (default)
+              --long             five forks and longer iterations, for reliable results
+              --json FILE        write JMH's results to FILE (default: benchmarks/target/results.json)
+              --jvm ARGUMENT     pass ARGUMENT to the forked JVMs, such as --jvm -XX:+UseParallelGC
+              REGEX              run only benchmarks whose name matches, such as ForwardingTable or Path.*outbound
             """;
 
-    /** How long each benchmark measures. A fork is a JVM of its own: what the compiler does differs from one to the next. */
+    /** The length of each benchmark run. Each fork is a separate JVM, because JIT compilation varies between JVMs. */
     enum Form {
-        /** Enough that everything is compiled; the error is worth nothing. */
+        /** Just long enough for JIT compilation. The error estimate is meaningless. */
         SHORT(1, 3, 200, 2, 200),
         LONG(5, 3, 1000, 5, 1000);
 
@@ -50,7 +50,11 @@ record Arguments(Form form, @Nullable Path json, List<String> jvm, List<String> 
         }
     }
 
-    /** @throws IllegalArgumentException saying in one line what is wrong */
+    /**
+     * Parses the command line.
+     *
+     * @throws IllegalArgumentException if it is invalid, with a one-line message
+     */
     static Arguments of(String... args) {
         Form form = Form.SHORT;
         Path json = null;
@@ -72,7 +76,7 @@ record Arguments(Form form, @Nullable Path json, List<String> jvm, List<String> 
 
     private static String valueOf(String[] args, int option) {
         if (option + 1 == args.length) {
-            throw new IllegalArgumentException(args[option] + " wants a value after it");
+            throw new IllegalArgumentException(args[option] + " requires a value");
         }
         return args[option + 1];
     }
@@ -81,14 +85,14 @@ record Arguments(Form form, @Nullable Path json, List<String> jvm, List<String> 
         Path path = Path.of(file).toAbsolutePath();
         Path directory = path.getParent();
         if (Files.isDirectory(path) || directory == null || !Files.isWritable(directory)) {
-            throw new IllegalArgumentException("--json " + file + ": no file can be written there");
+            throw new IllegalArgumentException("--json " + file + ": cannot write to this path");
         }
         return path;
     }
 
     private static String regex(String text) {
         if (text.startsWith("-")) {
-            throw new IllegalArgumentException("there is no option " + text + " (--help shows which there are)");
+            throw new IllegalArgumentException("unknown option " + text + " (see --help)");
         }
         try {
             return Pattern.compile(text).pattern();

@@ -2,14 +2,14 @@ package io.dunlin.benchmarks;
 
 import io.dunlin.vxlan.packet.PacketBatch;
 
-/** Puts prepared packets into a batch. */
+/** Adds prepared packets to a batch. */
 public final class Batches {
     private Batches() {}
 
     /**
      * Appends a packet.
      *
-     * @return its index
+     * @return the index of the packet in the batch
      */
     public static int add(PacketBatch batch, byte[] packet) {
         batch.memory().put(batch.nextStart(), packet);

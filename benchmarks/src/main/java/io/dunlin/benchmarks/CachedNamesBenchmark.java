@@ -35,9 +35,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Names from beyond the network that were asked for before: from the query's packet to its answer's, with 4,096 names in turn. Percentiles of
- * microseconds per query; the servers are in memory and asked once for each name.
- *
+ * Measures DNS cache hits for external names, from the query packet to the response packet, cycling through 4,096
+ * names. Reports percentiles in microseconds per query. The upstream server is in memory, and is queried once per name.
  * <pre>{@code benchmarks/run --long CachedNamesBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -58,7 +57,7 @@ public class CachedNamesBenchmark {
     @Setup
     public void fill() throws InterruptedException {
         var config = UpstreamConfig.of(List.of(IpAddress.parse("192.0.2.1")));
-        // the clock stands still, as the host's servers are looked at every second
+        // The clock is frozen, because the resolver would otherwise recheck its configuration every second.
         forwarder = new Forwarder(
                 config, new Upstreams(() -> config, _ -> false, new InMemory(), new SecureRandom(), () -> 0));
         packets = IntStream.range(0, NAMES)
@@ -77,7 +76,7 @@ public class CachedNamesBenchmark {
         }
     }
 
-    /** Asks for the address of {@code wwwNNNNN.test}, with EDNS. */
+    /** Returns an A query for {@code wwwNNNNN.test}, with EDNS. */
     private static byte[] query(int n) {
         var query = ByteBuffer.allocate(64);
         query.putShort((short) n).putShort((short) 0x0100).putShort((short) 1);
@@ -140,12 +139,12 @@ public class CachedNamesBenchmark {
         int i = Batches.add(batch, packets[next]);
         IpCheck.check(batch, i);
         if (NameAnswer.answer(batch, i, MTU, responder, zone) != NameAnswer.Outcome.ASK_UPSTREAM) {
-            throw new IllegalStateException("not for others to answer");
+            throw new IllegalStateException("the query was not marked for forwarding");
         }
         var query = UpstreamQuery.of(batch, i, MTU);
         byte[] known = forwarder.known(query.message(), false);
         if (known == null) {
-            throw new IllegalStateException("not kept");
+            throw new IllegalStateException("the response is not cached");
         }
         return query.answer(batch, responder, known);
     }

@@ -16,14 +16,14 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * The Internet checksum's partial sum over a batch's memory. Nanoseconds per call; bytes by nanoseconds are GB/s.
- *
+ * Measures the partial sum of the Internet checksum over a batch's memory, in nanoseconds per call. Bytes divided by
+ * nanoseconds gives GB/s.
  * <pre>{@code benchmarks/run --long ChecksumBenchmark}</pre>
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ChecksumBenchmark {
-    /** A batch of one slot with random bytes: shared memory, as packets lie in. */
+    /** A one-slot batch of random bytes, so that the data is in the same kind of shared memory as real packets. */
     @State(Scope.Thread)
     public static class Packet {
         private PacketBatch batch;
@@ -46,7 +46,7 @@ public class ChecksumBenchmark {
         }
     }
 
-    /** How much is summed. */
+    /** The number of bytes to sum. */
     @State(Scope.Thread)
     public static class Length {
         @Param({"20", "64", "1400", "9000", "60000"})
@@ -58,7 +58,7 @@ public class ChecksumBenchmark {
         return InternetChecksum.sum(on.memory, on.at, length.bytes);
     }
 
-    /** What a segment of a TCP super-packet costs: IPv4 header, TCP header with timestamps, and a payload behind them. */
+    /** Sums one segment of a TCP GSO packet: the IPv4 header, a TCP header with timestamps, and the payload. */
     @Benchmark
     public long segment(Packet on) {
         return InternetChecksum.sum(on.memory, on.at, 20)

@@ -25,8 +25,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * ESP with AES-128-GCM, where the packets lie, by each engine that the machine has. Nanoseconds per packet.
- *
+ * Measures in-place ESP with AES-128-GCM for each available crypto engine, in nanoseconds per packet.
  * <pre>{@code benchmarks/run --long EspBenchmark}</pre>
  */
 @BenchmarkMode(Mode.AverageTime)
@@ -40,14 +39,17 @@ public class EspBenchmark {
     private static final Spi SPI = new Spi(0x8000_0001);
     private static final int WINDOW = 4032;
 
-    /** The values of the parameter {@value #ENGINE} here: names without versions. */
+    /**
+     * Returns the values of the parameter {@value #ENGINE} on this machine, which are the engine names without
+     * versions.
+     */
     static String[] engines() {
         return AeadEngines.find(System::nanoTime).tested().stream()
                 .map(tested -> tested.engine().name().toLowerCase(Locale.ROOT).split(" ", 2)[0])
                 .toArray(String[]::new);
     }
 
-    /** Two ends of an association. */
+    /** The sending and receiving sides of a security association. */
     @State(Scope.Thread)
     public static class Ends {
         @Param("jdk")
@@ -79,7 +81,7 @@ public class EspBenchmark {
         }
     }
 
-    /** Bytes of the payload. */
+    /** The payload size, in bytes. */
     @State(Scope.Thread)
     public static class Payload {
         @Param({"64", "1400"})
@@ -103,7 +105,7 @@ public class EspBenchmark {
         return opened;
     }
 
-    /** Side by side, as many as a super-packet has segments. */
+    /** Encrypts as many adjacent packets as a GSO packet has segments. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     @MayAllocate(with = {"engine=jdk", "engine=bouncy"})

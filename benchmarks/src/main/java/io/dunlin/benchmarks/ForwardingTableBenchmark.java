@@ -17,11 +17,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * The forwarding table at sizes up to a million. Nanoseconds per lookup or change. Each lookup is for another address, at random among
- * all of the table, or, as traffic has more locality than that, among {@value #HOT} of them ({@code hot}). Addresses are those that a
- * pool hands out, one after the other, behind {@value #VTEPS} VTEPs; or the worst there is, scattered over a /64, each endpoint with a
- * MAC address of its own ({@code scattered}).
- *
+ * Measures the forwarding table with up to a million entries, in nanoseconds per lookup or change. Each lookup picks a
+ * random address from the whole table, or from {@value #HOT} addresses to model the locality of real traffic
+ * ({@code hot}). The addresses are either consecutive, as a pool allocates them, behind {@value #VTEPS} VTEPs, or the
+ * worst case: scattered over a /64, each with its own MAC address ({@code scattered}).
  * <pre>{@code benchmarks/run --long ForwardingTableBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -29,14 +28,17 @@ import org.openjdk.jmh.annotations.State;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ForwardingTableBenchmark {
     private static final int VNI = 4096;
-    /** Lookups before they repeat. As many at each size, so that reading the keys costs the same. */
+    /**
+     * The number of lookups before the keys repeat. It is the same for every table size, so that reading the keys has a
+     * constant cost.
+     */
     private static final int LOOKUPS = 1 << 20;
 
     private static final int VTEPS = 1000;
     private static final int HOT = 1000;
 
     private static final long SUBNET = 0xfd00_0000_0000_0000L;
-    /** Odd, so that each number leads to an address of its own. */
+    /** An odd multiplier, so that each number maps to a distinct address. */
     private static final long SCATTER = 0x9E37_79B9_7F4A_7C15L;
 
     @Param({"10", "10000", "1000000"})
@@ -106,7 +108,7 @@ public class ForwardingTableBenchmark {
         return lookup(absent);
     }
 
-    /** One route is put into the table, which becomes a new table. */
+    /** Replaces one route, which creates a new table. */
     @Benchmark
     @MayAllocate
     public ForwardingTable change() {

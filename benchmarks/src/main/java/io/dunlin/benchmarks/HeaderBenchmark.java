@@ -21,8 +21,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Headers written into a batch's memory; the IPv4 header with its checksum. Nanoseconds per header. The outer UDP header is the kernel's.
- *
+ * Measures writing headers into a batch's memory, in nanoseconds per header. The IPv4 header includes its checksum. The
+ * outer UDP header is not measured, because the kernel writes it.
  * <pre>{@code benchmarks/run --long HeaderBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -33,7 +33,7 @@ public class HeaderBenchmark {
     private Memory memory;
     private int at;
 
-    // not constants to the compiler
+    // These fields are not final, to prevent constant folding.
     private int vni = 4096;
     private int source = 0x0a00_0002;
     private int destination = 0x0a00_0003;
@@ -77,7 +77,7 @@ public class HeaderBenchmark {
         Ipv6Header.write(memory, at, 1408, IpProtocol.UDP, 64, sourceHigh, source, sourceHigh, destination);
     }
 
-    /** Both headers before a packet, and off again. */
+    /** Prepends the Ethernet and VXLAN headers to a packet, and strips them again. */
     @Benchmark
     public void encap() {
         VxlanEncap.encap(batch, 0, vni, sourceMac, destinationMac);

@@ -17,15 +17,14 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * The check that each packet passes on either path. Nanoseconds per packet.
- *
+ * Measures the validation that every inbound and outbound packet passes, in nanoseconds per packet.
  * <pre>{@code benchmarks/run --long IpCheckBenchmark}</pre>
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class IpCheckBenchmark {
-    /** What the packet is: an IP version and a transport protocol. */
+    /** The IP version and transport protocol of the packet. */
     public enum Kind {
         IPV4_UDP,
         IPV4_TCP,
@@ -64,7 +63,7 @@ public class IpCheckBenchmark {
         batch = new PacketBatch(1, 65_535);
         Batches.add(batch, kind.packet());
         if (!check()) {
-            throw new IllegalStateException(kind + " does not pass: " + batch.dropReason(0));
+            throw new IllegalStateException(kind + " failed validation: " + batch.dropReason(0));
         }
     }
 

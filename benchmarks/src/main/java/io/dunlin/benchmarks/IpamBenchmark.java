@@ -12,10 +12,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Pools that are nearly empty, half full and nearly full, with their free numbers at random places. Nanoseconds for a release of one at
- * random and the grant of another, both together, so that the pool stays as full as it is; and for a grant alone, of {@value #BATCH} one after
- * the other, after as many releases that are not counted.
- *
+ * Measures pools that are nearly empty, half full and nearly full, with randomly distributed free entries. One
+ * benchmark reports nanoseconds for a random release plus an allocation, which keeps the utilization constant. The
+ * other reports nanoseconds per allocation for {@value #BATCH} consecutive allocations, after as many untimed releases.
  * <pre>{@code benchmarks/run --long IpamBenchmark}</pre>
  */
 @BenchmarkMode(Mode.AverageTime)
@@ -25,7 +24,7 @@ public class IpamBenchmark {
 
     public IpamBenchmark() {}
 
-    /** Some numbers of the pools, at random places, that are free again before each turn. */
+    /** Randomly distributed pool entries that are released before each invocation. */
     @State(Scope.Thread)
     public static class Freed {
         private IpamPools pools;

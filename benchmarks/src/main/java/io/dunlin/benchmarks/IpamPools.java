@@ -19,17 +19,20 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** Pools of which a share is granted, with the free numbers at random places; what {@link IpamBenchmark} releases and grants. */
+/** The partly allocated pools, with randomly distributed free entries, that {@link IpamBenchmark} operates on. */
 @State(Scope.Thread)
 public class IpamPools {
     private static final Subnet NET = Subnet.parse("10.0.0.0/8");
     private static final AddressPool SUBNETS = AddressPool.DEFAULT;
-    /** As many of the subnets of fd00::/8 count as all. */
+    /** The number of subnets of fd00::/8 that counts as 100% utilization. */
     private static final int IPV6_SUBNETS = 1 << 20;
 
     private static final AddressPool IPV6 = new AddressPool(Subnet.parse("fd00::/8"), 64);
 
-    /** What is granted: 65,536 subnets of 10.0.0.0/8, 16,777,213 addresses of one subnet, addresses of a /12 by requesters with names, IPv6 subnets. */
+    /**
+     * The resource to allocate: the 65,536 subnets of 10.0.0.0/8, the 16,777,213 addresses of one subnet, the addresses
+     * of a /12 with named requesters, or IPv6 subnets.
+     */
     public enum What {
         SUBNETS,
         ADDRESSES,
@@ -49,7 +52,7 @@ public class IpamPools {
     private final Random random = new Random(1);
     private IpamState state;
     private Subnet net;
-    /** Numbers that are granted, at random places. */
+    /** A random sample of the allocated entries. */
     private int[] granted;
 
     private Requester[] requesters;
@@ -88,7 +91,7 @@ public class IpamPools {
         for (int i = 0; i < size / 100; i++) {
             swap(numbers, i, random.nextInt(i, size / 100 * percent));
         }
-        // of those that are granted as many in each case, so that reading their numbers costs the same
+        // The sample has the same size at every utilization, so that reading it has a constant cost.
         granted = Arrays.copyOf(numbers, size / 100);
         requesters = Arrays.copyOf(requesters, Math.min(requesters.length, granted.length));
     }
@@ -143,7 +146,7 @@ public class IpamPools {
         };
     }
 
-    /** One of the numbers that may be released and granted again, by its place among them, with room for so many behind it. */
+    /** Returns a random index into the sample, such that {@code many} consecutive entries exist from there. */
     int randomSlot(int many) {
         return random.nextInt(granted.length - many + 1);
     }
@@ -152,7 +155,7 @@ public class IpamPools {
         return release(granted[slot], slot);
     }
 
-    /** To who had it, another number most likely. */
+    /** Allocates a new entry, most likely a different one, to the previous requester of the slot. */
     void grantAgain(int slot) {
         granted[slot] = grant(slot);
     }

@@ -7,13 +7,16 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A benchmark of something that is not done per packet, or has no way not to, and may therefore allocate. The suite fails if another one
- * does.
+ * Marks a benchmark that is allowed to allocate, because its operation is not on the per-packet path or cannot avoid
+ * allocation. The suite fails if any other benchmark allocates.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface MayAllocate {
-    /** The parameters with which it may, as {@code name=value}; none: with all. */
+    /**
+     * Returns the parameter values, as {@code name=value}, for which allocation is allowed. If empty, it is always
+     * allowed.
+     */
     String[] with() default {};
 }

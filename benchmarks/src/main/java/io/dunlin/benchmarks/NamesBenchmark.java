@@ -26,9 +26,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Names on a network with 10,000 services of 10 backends each: a query packet into its answer in place, checksums and all (the query is put into
- * its place first, which is part of it), and what it costs that a service changes. Nanoseconds per packet or change.
- *
+ * Measures DNS in a network with 10,000 services of 10 backends each, in nanoseconds per query or change. A query
+ * includes copying the packet into the batch and building the response in place, with checksums.
  * <pre>{@code benchmarks/run --long NamesBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -37,24 +36,24 @@ import org.openjdk.jmh.annotations.TearDown;
 public class NamesBenchmark {
     private static final int SERVICES = 10_000;
     private static final int BACKENDS = 10;
-    /** Queries before they repeat. */
+    /** The number of queries before they repeat. */
     private static final int QUERIES = 1 << 12;
 
     private static final int MTU = 1450;
     private static final int A = 1;
     private static final int PTR = 12;
 
-    /** What is asked for. */
+    /** The kind of query. */
     public enum Kind {
-        /** A service's VIP. */
+        /** A query for a service's VIP. */
         SERVICE,
-        /** A service's ten backends. */
+        /** A query for a service's ten backends. */
         TASKS,
-        /** An endpoint by its name and the network's. */
+        /** A query for an endpoint name that is qualified with the network's name. */
         ENDPOINT,
-        /** Whose an address is. */
+        /** A reverse lookup. */
         ADDRESS,
-        /** A name that others have to be asked for. */
+        /** A query for an external name, which must be forwarded. */
         UNKNOWN;
 
         private String name(int n) {
@@ -111,7 +110,7 @@ public class NamesBenchmark {
         }
     }
 
-    /** As the C library asks: recursion desired, and EDNS. */
+    /** Builds a query as the C library does, with recursion desired and EDNS. */
     private static byte[] query(String name, int type) {
         var query = ByteBuffer.allocate(512);
         query.putShort((short) 0x1234)
@@ -147,7 +146,7 @@ public class NamesBenchmark {
         return NameAnswer.answer(batch, i, MTU, responder, zone);
     }
 
-    /** The same without the answer: what putting the packet in its place and checking it cost. */
+    /** The baseline, which only copies and validates the packet. */
     @Benchmark
     public boolean withoutAnswer() {
         next = next + 1 & QUERIES - 1;
@@ -157,7 +156,7 @@ public class NamesBenchmark {
         return batch.isDropped(i);
     }
 
-    /** One service loses a backend, or gets it back, and the zone becomes a new one. */
+    /** Updates one service and its endpoints, which creates a new zone. */
     @Benchmark
     @MayAllocate
     public Zone change() {

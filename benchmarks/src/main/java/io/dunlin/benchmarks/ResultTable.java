@@ -18,12 +18,18 @@ import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.format.OutputFormat;
 
-/** Prints a line per benchmark as it ends, keeps what JMH says about one that does not, and remembers who allocated and must not. */
+/**
+ * Prints one line per finished benchmark, retains JMH's output for a benchmark that fails, and records the benchmarks
+ * that allocated unexpectedly.
+ */
 final class ResultTable implements OutputFormat {
-    /** Bytes per operation that count as none. */
+    /** The bytes per operation up to which a benchmark counts as allocation-free. */
     private static final double NOTHING = 0.5;
 
-    /** Bytes that JMH itself allocates in an iteration, at the most: the profiler divides them among operations, which a busy machine does few of. */
+    /**
+     * An upper bound on the bytes that JMH itself allocates per iteration. The profiler divides them among the
+     * operations, of which there are few on a busy machine.
+     */
     private static final double HARNESS = 16_384;
 
     private static final String ROW = "%-34s %-18s %12s %10s %10s%n";
@@ -36,12 +42,12 @@ final class ResultTable implements OutputFormat {
         this.out = out;
     }
 
-    /** What JMH and the benchmark have said since the last line of the table. */
+    /** Returns the output of JMH and the benchmark since the last table row. */
     String unfinished() {
         return said.toString().strip();
     }
 
-    /** Benchmarks that allocated and must not. */
+    /** Returns the benchmarks that allocated although they must not. */
     List<String> allocating() {
         return allocating;
     }
@@ -76,7 +82,8 @@ final class ResultTable implements OutputFormat {
                 number(time.getScoreError(), "%.2f"),
                 number(bytes, "%.1f"));
         double operations = params.getMeasurement().getTime().convertTo(TimeUnit.NANOSECONDS) / time.getScore();
-        boolean isNothing = bytes <= NOTHING || bytes * operations <= HARNESS; // neither if it was not measured
+        // Both tests fail if allocation was not measured (NaN).
+        boolean isNothing = bytes <= NOTHING || bytes * operations <= HARNESS;
         if (!mayAllocate(params) && !isNothing) {
             allocating.add((shown + " " + parameters).strip());
         }
@@ -96,7 +103,7 @@ final class ResultTable implements OutputFormat {
                     .filter(method -> method.getName().equals(benchmark.substring(dot + 1)))
                     .anyMatch(method -> mayAllocate(method, params));
         } catch (ClassNotFoundException e) {
-            throw new IllegalStateException("JMH ran " + benchmark + ", which is not there", e);
+            throw new IllegalStateException("JMH ran " + benchmark + ", but its class cannot be found", e);
         }
     }
 

@@ -10,14 +10,17 @@ import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
-/** {@code benchmarks/run}: JMH with the allocation profiler, its results as a table, and a verdict. */
+/**
+ * The entry point of {@code benchmarks/run}. Runs JMH with the allocation profiler, prints the results as a table, and
+ * reports failures in the exit status.
+ */
 public final class Suite {
     private static final int FAILED = 1;
     private static final int BAD_ARGUMENTS = 2;
 
-    /** As the launcher starts a node, but with room for a table of a million entries. */
+    /** The JVM options of the node launcher, with a heap large enough for a table of a million entries. */
     private static final List<String> JVM = List.of(
-            "--sun-misc-unsafe-memory-access=allow", // JMH's
+            "--sun-misc-unsafe-memory-access=allow", // Required by JMH.
             "-Xms512m",
             "-Xmx512m",
             "-XX:+UseSerialGC",
@@ -50,8 +53,7 @@ public final class Suite {
         try {
             var _ = new Runner(options(arguments).build(), table).run();
         } catch (NoBenchmarksException _) {
-            System.err.println(
-                    "benchmarks/run: no benchmark's name contains " + String.join(" or ", arguments.benchmarks()));
+            System.err.println("benchmarks/run: no benchmark matches " + String.join(" or ", arguments.benchmarks()));
             return BAD_ARGUMENTS;
         } catch (RunnerException e) {
             System.err.println(table.unfinished());
@@ -59,7 +61,7 @@ public final class Suite {
             return FAILED;
         }
         if (!table.allocating().isEmpty()) {
-            System.err.println("benchmarks/run: these allocate and must not: " + String.join(", ", table.allocating()));
+            System.err.println("benchmarks/run: unexpected allocation in: " + String.join(", ", table.allocating()));
             return FAILED;
         }
         return 0;

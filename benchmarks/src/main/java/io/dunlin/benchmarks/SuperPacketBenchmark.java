@@ -20,9 +20,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A TCP super-packet of {@value #SEGMENTS} segments of {@value #SEGMENT} bytes: cut for the underlay, and its segments joined again. Both
- * sum each byte of payload once. Nanoseconds per super-packet, with {@link IpCheck} for what enters: once, and once per segment.
- *
+ * Measures segmenting a TCP GSO packet of {@value #SEGMENTS} segments of {@value #SEGMENT} bytes for the underlay, and
+ * coalescing the segments again. Both operations checksum each payload byte once. Results are nanoseconds per GSO
+ * packet, and include {@link IpCheck} of the input: once for segmenting, and once per segment for coalescing.
  * <pre>{@code benchmarks/run --long SuperPacketBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -31,7 +31,7 @@ import org.openjdk.jmh.annotations.TearDown;
 public class SuperPacketBenchmark {
     private static final int SEGMENTS = 44;
     private static final int SEGMENT = 1378;
-    private static final int BEFORE = 22; // VXLAN and Ethernet
+    private static final int BEFORE = 22; // The VXLAN and Ethernet headers.
     private static final int VNI = 4096;
     private static final int LONGEST_HEADERS = 72;
     private static final byte[] TIMESTAMPS = Frames.bytes(1, 1, 8, 10, 0, 0, 0, 1, 0, 0, 0, 2);
@@ -65,7 +65,7 @@ public class SuperPacketBenchmark {
     private PacketBatch cut;
     private int cutBytes;
     private int cutSize;
-    /** The first segment's headers, which joining changes. */
+    /** A copy of the first segment's headers, which coalescing modifies. */
     private final byte[] head = new byte[LONGEST_HEADERS];
 
     private GroCoalescer coalescer;
@@ -78,7 +78,7 @@ public class SuperPacketBenchmark {
         Batches.add(whole, packet);
         checksumFrom = whole.start(0) + version.header;
         if (segment() != SEGMENTS) {
-            throw new IllegalStateException("not cut: " + whole.dropReason(0));
+            throw new IllegalStateException("segmentation failed: " + whole.dropReason(0));
         }
         cut = new PacketBatch(1, 65_535);
         coalescer = new GroCoalescer(cut.capacity());
@@ -92,7 +92,7 @@ public class SuperPacketBenchmark {
         }
         cut.memory().get(cut.nextStart(), head, 0, head.length);
         if (join() != SEGMENTS) {
-            throw new IllegalStateException("not joined: " + coalescer.joinedSegments());
+            throw new IllegalStateException("unexpected number of coalesced segments: " + coalescer.joinedSegments());
         }
     }
 

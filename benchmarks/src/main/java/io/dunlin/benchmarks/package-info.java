@@ -1,4 +1,4 @@
-/** The benchmark suite ({@code benchmarks/run}), and the benchmarks of what can be reached from outside its package. */
+/** The benchmark runner ({@code benchmarks/run}), and the benchmarks that need only public APIs. */
 @NullMarked
 package io.dunlin.benchmarks;
 

@@ -24,9 +24,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * What a packet to a VIP costs, with one service or ten thousand of ten backends each, 10,000 flows among them; and what a change of their
- * table costs. Nanoseconds per packet or change.
- *
+ * Measures the cost of a packet to a VIP, and of a change to the service table, in nanoseconds. There are 10,000 flows,
+ * spread over one or 10,000 services of ten backends each.
  * <pre>{@code benchmarks/run --long BalancerBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -117,26 +116,26 @@ public class BalancerBenchmark {
         memory.put(ip, packet);
         Ipv4Header.setSource(memory, ip, from);
         Ipv4Header.setDestination(memory, ip, to);
-        UdpHeader.setSourcePort(memory, tcp, fromPort); // TCP's ports lie where UDP's do
+        UdpHeader.setSourcePort(memory, tcp, fromPort); // TCP and UDP have their ports at the same offsets.
         UdpHeader.setDestinationPort(memory, tcp, toPort);
         memory.u8(tcp + TcpHeader.FLAGS, flags);
         index = batch.append(packet.length);
         IpCheck.check(batch, index);
     }
 
-    /** A packet to a VIP, with all that it takes to write it and to check it. */
+    /** Builds, validates and translates a packet to a VIP. */
     @Benchmark
     public Balancer.Verdict outbound() {
         return outboundOf(turn(), TcpHeader.FLAG_ACK);
     }
 
-    /** A backend's answer, written and checked too. */
+    /** Builds, validates and translates a reply from a backend. */
     @Benchmark
     public Balancer.Verdict inbound() {
         return inboundOf(turn(), TcpHeader.FLAG_ACK);
     }
 
-    /** What of it is no balancing. */
+    /** The baseline: a packet to an address that is not a VIP. */
     @Benchmark
     public Balancer.Verdict outboundToNoService() {
         int n = turn();
@@ -149,7 +148,7 @@ public class BalancerBenchmark {
         return next;
     }
 
-    /** A backend of one service fails or recovers: another table. */
+    /** Toggles the health of one backend, which creates a new table. */
     @Benchmark
     @MayAllocate
     public ServiceTable change() {

@@ -24,9 +24,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * The flow table with up to a million flows, and Caffeine in its place. Nanoseconds per lookup, of another flow each time, at random among
- * all; as the data path does it, locking the flow's part and stamping the flow. One by one, and in batches that are announced first.
- *
+ * Measures the flow table with up to a million flows against Caffeine, in nanoseconds per lookup. Each lookup picks a
+ * random flow and, like the data path, locks its shard and updates its timestamp. Lookups are made singly, and in
+ * prefetched batches.
  * <pre>{@code benchmarks/run --long FlowTableBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -36,10 +36,13 @@ public class FlowTableBenchmark {
     private static final int VNI = 4096;
     private static final int SERVICE = 1;
     private static final int TARGET = 8080;
-    /** Lookups before they repeat. As many at each size, so that reading the keys costs the same. */
+    /**
+     * The number of lookups before the keys repeat. It is the same for every table size, so that reading the keys has a
+     * constant cost.
+     */
     private static final int LOOKUPS = 1 << 20;
 
-    /** Packets of a batch. */
+    /** The number of packets per batch. */
     private static final int BATCH = 64;
 
     private static final IpAddress BACKEND = IpAddress.parse("10.0.0.11");
@@ -62,7 +65,7 @@ public class FlowTableBenchmark {
     private int[] present;
     private int next;
 
-    /** What Caffeine needs an object for, per lookup. */
+    /** The key object that Caffeine needs for every lookup. */
     private record FlowId(
             int vni, int protocol, long clientHigh, long clientLow, int clientPort, int service, int port) {}
 
@@ -126,7 +129,7 @@ public class FlowTableBenchmark {
         return present[next];
     }
 
-    /** A client's packet. */
+    /** Looks up the flow of a client's packet. */
     @Benchmark
     @MayAllocate(with = "table=caffeine")
     public int byService() {
@@ -148,7 +151,7 @@ public class FlowTableBenchmark {
         }
     }
 
-    /** Clients' packets, which are announced by the batch. Caffeine has no such thing. */
+    /** Looks up a prefetched batch of client packets. Caffeine has no prefetching. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     @MayAllocate(with = "table=caffeine")
@@ -172,13 +175,13 @@ public class FlowTableBenchmark {
         return sum;
     }
 
-    /** A backend's packet. */
+    /** Looks up the flow of a backend's packet. */
     @Benchmark
     @MayAllocate(with = "table=caffeine")
     public int byBackend() {
         int n = drawn();
         if (isCaffeine) {
-            return stamp(cache.getIfPresent(id(n))); // a second cache, as large as the first
+            return stamp(cache.getIfPresent(id(n))); // In practice this would be a second cache of the same size.
         }
         set(n);
         FlowShard shard = flows.shard(key);

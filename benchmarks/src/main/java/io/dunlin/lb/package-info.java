@@ -1,4 +1,7 @@
-/** Benchmarks of the flow table and of the stage that uses it, in their package as nobody else may call them. */
+/**
+ * Benchmarks of the flow table and the balancer. They share the package of those classes, because they need package-
+ * private access.
+ */
 @NullMarked
 package io.dunlin.lb;
 

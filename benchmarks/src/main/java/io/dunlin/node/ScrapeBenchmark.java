@@ -26,8 +26,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * One scrape of a node that knows 10,000 endpoints on 100 other nodes, half of them behind one service. Milliseconds.
- *
+ * Measures one metrics scrape, in milliseconds, of a node that knows 10,000 endpoints on 100 other nodes. Half of the
+ * endpoints are backends of one service.
  * <pre>{@code benchmarks/run --long ScrapeBenchmark}</pre>
  */
 @State(Scope.Benchmark)
@@ -42,7 +42,7 @@ public class ScrapeBenchmark {
     private OverlayNode node;
     private Exposition exposition;
 
-    /** Starts the node, and tells it what gossip would. */
+    /** Starts the node, and injects the records that it would learn through gossip. */
     @Setup
     public void start() throws IOException {
         node = OverlayNode.start(NodeConfig.named("host0")

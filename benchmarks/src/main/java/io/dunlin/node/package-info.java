@@ -1,4 +1,7 @@
-/** Benchmarks of whole nodes, in their package as nobody else may tell a node what others say. */
+/**
+ * Benchmarks of whole nodes. They share the node's package, because injecting gossip records requires package-private
+ * access.
+ */
 @NullMarked
 package io.dunlin.node;
 

@@ -20,7 +20,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Nanoseconds for each segment of {@value #BYTES} bytes from one end of a connection to the other, both in one thread, written and read by a program: in super-packets, and one segment at a time. */
+/**
+ * Measures a transfer of {@value #BYTES} bytes between two TCP stacks on one thread, including the application's writes
+ * and reads, in nanoseconds per segment. The data is sent either as GSO packets or as single segments.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -46,7 +49,10 @@ public class TransferBenchmark {
     private TcpConnection reader = writer;
     private long now;
 
-    /** Packets on their way: two batches, as one is filled while the other is read. */
+    /**
+     * The packets in transit in one direction. There are two batches, so that one can be filled while the other is
+     * read.
+     */
     private final class Way implements Outlet {
         private PacketBatch filled = new PacketBatch(SLOTS, ROOM);
         private PacketBatch taken = new PacketBatch(SLOTS, ROOM);
@@ -72,7 +78,7 @@ public class TransferBenchmark {
             InternetChecksum.complete(memory(), transport, transport + TcpHeader.CHECKSUM, filled.start(index) + bytes);
         }
 
-        /** Returns how many packets there were. */
+        /** Delivers the pending packets and returns their number. */
         int deliver(TcpStack to) {
             PacketBatch batch = filled;
             filled = taken;

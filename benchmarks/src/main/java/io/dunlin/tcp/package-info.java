@@ -1,4 +1,4 @@
-/** What the protocol alone costs: in its own package, as it has no sockets. */
+/** Benchmarks of the TCP protocol code on its own, without sockets. */
 @NullMarked
 package io.dunlin.tcp;
 

@@ -38,9 +38,9 @@ class ArgumentsTest {
 
     @Test
     void saysInOneLineWhatIsWrong(@TempDir Path directory) {
-        refuses("--fast").hasMessage("there is no option --fast (--help shows which there are)");
-        refuses("--json").hasMessage("--json wants a value after it");
-        refuses("--json", directory.toString()).hasMessage("--json " + directory + ": no file can be written there");
+        refuses("--fast").hasMessage("unknown option --fast (see --help)");
+        refuses("--json").hasMessage("--json requires a value");
+        refuses("--json", directory.toString()).hasMessage("--json " + directory + ": cannot write to this path");
         refuses("[").hasMessage("not a regular expression: [ (Unclosed character class)");
     }
 

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Our members and memberlist's, 50 each on loopback with the LAN profile, in turns: what they cost in quiet, and how soon a crash of five of
- * them is seen. {@code benchmarks/gossip [ROUNDS]} runs it.
+ * Compares Dunlin's gossip with memberlist, in alternating runs of 50 members on loopback with the LAN profile.
+ * Measures the idle cost, and the time to detect the crash of five members. Run by {@code benchmarks/gossip [ROUNDS]}.
  */
 final class GossipExperiment {
     private static final int AGENTS = 50;
@@ -26,7 +26,7 @@ final class GossipExperiment {
         Swarm run() throws IOException, InterruptedException;
     }
 
-    /** What a round showed; times in milliseconds after the kill, over all victims. */
+    /** The result of one round. Times are in milliseconds after the kill, with one entry per killed member. */
     private record Result(
             List<Long> first,
             List<Long> all,
@@ -35,7 +35,7 @@ final class GossipExperiment {
             double cpuPerAgent,
             double mibPerAgent) {}
 
-    /** Takes the Go program and the number of rounds. */
+    /** Runs the experiment. The arguments are the path of the Go program and the number of rounds. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         String go = arguments[0];
         int rounds = Integer.parseInt(arguments[1]);
@@ -58,7 +58,7 @@ final class GossipExperiment {
                                 GossipSwarm.class.getName(),
                                 "" + AGENTS))));
         System.out.println(
-                "| | first sees it, s: median, max | all see it, s: median, max | not seen | false | CPU, ms/s per agent | MiB per agent |");
+                "| | first detection, s: median, max | detection by all, s: median, max | missed | false positives | CPU, ms/s per agent | MiB per agent |");
         System.out.println("|---|---|---|---|---|---|---|");
         for (int round = 1; round <= rounds; round++) {
             for (var side : sides.entrySet()) {

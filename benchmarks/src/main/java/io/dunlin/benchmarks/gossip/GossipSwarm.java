@@ -14,15 +14,15 @@ import java.io.InputStreamReader;
 import java.util.ArrayList;
 
 /**
- * Many members in this JVM, with the events and the command of the Go program that they are compared with (gossip/src/test/go/agent.go):
- * {@code stop N} ends one of them without a word.
+ * Runs many members in one JVM, with the same event output and command as the Go program that they are compared with
+ * (gossip/src/test/go/agent.go). The command {@code stop N} stops a member without a leave announcement.
  */
 final class GossipSwarm {
     private static final int THREADS = 2;
 
     private GossipSwarm() {}
 
-    /** Takes the number of members. */
+    /** Runs the members. The argument is their number. */
     public static void main(String[] arguments) throws IOException {
         var members = new ArrayList<Gossip>();
         try (var threads = GossipThreads.start(THREADS);

@@ -13,35 +13,35 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A cluster of agents in one process or in many, and what they told. */
+/** A cluster of agents in one or many processes, and the events that they have reported. */
 final class Swarm implements AutoCloseable {
     private static final Pattern AGENT = Pattern.compile("\"agent\":\"(\\w+)\"");
     private static final Pattern KIND = Pattern.compile("\"ev\":\"(\\w+)\"");
     private static final Pattern NAME = Pattern.compile("\"name\":\"(\\w+)\"");
     private static final Pattern ADDRESS = Pattern.compile("\"addr\":\"([^\"]+)\"");
     private static final Pattern TIME = Pattern.compile("\"t\":(\\d+)");
-    private static final int CLOCK_TICKS = 100; // a second: USER_HZ on all of Linux's usual architectures
+    private static final int CLOCK_TICKS = 100; // Per second. This is USER_HZ on all common Linux architectures.
 
     private final List<Process> processes = new ArrayList<>();
     private final List<Event> events = new ArrayList<>();
     private final int agents;
     private String seed = "";
 
-    /** One agent says that another is there or gone. */
+    /** A report by one agent that another has joined or left. */
     record Event(String kind, String agent, String name, long millis) {}
 
     private Swarm(int agents) {
         this.agents = agents;
     }
 
-    /** All agents in one process. */
+    /** Starts all agents in one process. */
     static Swarm inOneProcess(int agents, List<String> command) throws IOException {
         var swarm = new Swarm(agents);
         swarm.start(command);
         return swarm;
     }
 
-    /** Each agent in a process of its own. */
+    /** Starts each agent in its own process. */
     static Swarm inManyProcesses(int agents, List<String> command) throws IOException, InterruptedException {
         var swarm = new Swarm(agents);
         for (int i = 0; i < agents; i++) {
@@ -64,7 +64,7 @@ final class Swarm implements AutoCloseable {
             try (var lines = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8))) {
                 lines.lines().forEach(this::take);
             } catch (IOException | UncheckedIOException e) {
-                // it was killed: what it told before is told
+                // The process was killed. Its earlier events have been recorded.
             }
         });
     }
@@ -91,7 +91,10 @@ final class Swarm implements AutoCloseable {
         return seed;
     }
 
-    /** Waits until so many different agents have said so of different ones, or {@code millis} have passed; returns how many did. */
+    /**
+     * Waits until {@code number} distinct pairs of reporter and subject have produced an event of the given kind, or
+     * until {@code millis} have passed. Returns the number of pairs seen.
+     */
     synchronized long await(String kind, long number, long millis) throws InterruptedException {
         long end = System.currentTimeMillis() + millis;
         long seen = distinct(kind);
@@ -118,7 +121,7 @@ final class Swarm implements AutoCloseable {
         return agents;
     }
 
-    /** Ends an agent as if it crashed. */
+    /** Stops an agent as if it had crashed. */
     void kill(int agent) throws IOException {
         if (processes.size() > 1) {
             processes.get(agent).destroyForcibly();
@@ -129,7 +132,7 @@ final class Swarm implements AutoCloseable {
         }
     }
 
-    /** CPU time of all so far, in milliseconds. */
+    /** Returns the total CPU time of all processes, in milliseconds. */
     long cpuMillis() throws IOException {
         long ticks = 0;
         for (Process process : processes) {
@@ -140,7 +143,7 @@ final class Swarm implements AutoCloseable {
         return ticks * 1000 / CLOCK_TICKS;
     }
 
-    /** Memory of all, pages that processes share counted once, in KiB. */
+    /** Returns the total memory of all processes in KiB, counting shared pages once (PSS). */
     long memoryKib() throws IOException {
         long kib = 0;
         for (Process process : processes) {

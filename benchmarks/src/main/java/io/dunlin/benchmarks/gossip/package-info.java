@@ -1,4 +1,4 @@
-/** Clusters of our members and of the real memberlist's, beside each other on loopback. */
+/** Compares Dunlin's gossip with HashiCorp memberlist, using clusters on loopback. */
 @NullMarked
 package io.dunlin.benchmarks.gossip;
 

@@ -16,8 +16,9 @@ import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 
 /**
- * {@code benchmarks/ipam}: bytes of the heap that full pools take, with and without requesters' names, and nanoseconds for each grant and release while
- * all of a pool is granted, released, and granted again. Bytes are the difference of the used heap after a collection.
+ * The entry point of {@code benchmarks/ipam}. Measures the heap used by full pools, with and without requester names,
+ * and the nanoseconds per operation while a whole pool is allocated, released and allocated again. Memory is the
+ * difference in used heap after garbage collection.
  */
 public final class IpamExperiment {
     private static final Subnet NET = Subnet.parse("10.0.0.0/8");
@@ -35,10 +36,10 @@ public final class IpamExperiment {
 
     public static void main(String... args) {
         var anonymous = new IpamExperiment("anonymous", _ -> Requester.ANONYMOUS);
-        var named = new IpamExperiment("by name", n -> new Requester("node-01/endpoint-" + n));
-        System.out.println("| what | requesters | ns each | bytes | bytes each |");
+        var named = new IpamExperiment("named", n -> new Requester("node-01/endpoint-" + n));
+        System.out.println("| scenario | requesters | ns per operation | bytes | bytes per entry |");
         System.out.println("|---|---|---|---|---|");
-        // the largest last: what it leaves behind, no other is measured with
+        // The largest scenario runs last, so that its garbage does not affect the others.
         anonymous.holes();
         anonymous.sparse();
         for (var each : new IpamExperiment[] {anonymous, named}) {
@@ -56,7 +57,7 @@ public final class IpamExperiment {
         long before = used();
         IpamState state = open();
         double each = nanos(SUBNETS, n -> subnet(state, n));
-        report("all " + SUBNETS + " subnets of 10.0.0.0/8 granted", each, used() - before, SUBNETS);
+        report("all " + SUBNETS + " subnets of 10.0.0.0/8 allocated", each, used() - before, SUBNETS);
         keep(state);
     }
 
@@ -69,11 +70,11 @@ public final class IpamExperiment {
         long before = used();
         IpamState state = openNet();
         double each = nanos(ADDRESSES, n -> grant(state, n));
-        report("all " + ADDRESSES + " addresses of 10.0.0.0/8 granted", each, used() - before, ADDRESSES);
+        report("all " + ADDRESSES + " addresses of 10.0.0.0/8 allocated", each, used() - before, ADDRESSES);
         each = nanos(ADDRESSES, n -> release(state, n));
         report("… released", each, used() - before, ADDRESSES);
         each = nanos(ADDRESSES, n -> grant(state, n));
-        report("… granted again", each, used() - before, ADDRESSES);
+        report("… allocated again", each, used() - before, ADDRESSES);
         keep(state);
     }
 
@@ -88,13 +89,13 @@ public final class IpamExperiment {
         state.apply(new Command.RequestAddress(requesters.apply(n), NET, 0)).orElseThrow();
     }
 
-    /** As next-fit grants them in the order of their numbers, the n-th is known. */
+    /** Releases the n-th address, which is known because next-fit allocates in ascending order. */
     private void release(IpamState state, int n) {
         state.apply(new Command.ReleaseAddress(requesters.apply(n), NET, Address.ofIpv4(0x0a00_0002 + n), 0))
                 .orElseThrow();
     }
 
-    /** The worst there is for a tree of full and free parts: single free addresses among granted ones. */
+    /** Measures the worst case for a tree of full and free ranges: isolated free addresses among allocated ones. */
     private void holes() {
         long before = used();
         IpamState state = openNet();
@@ -117,7 +118,7 @@ public final class IpamExperiment {
         keep(state);
     }
 
-    /** Addresses that hosts chose at random in a /64, and a million subnets of fd00::/8. */
+    /** Measures a million subnets of fd00::/8, and addresses that hosts chose at random in a /64. */
     private void sparse() {
         long before = used();
         IpamState state = open();
@@ -147,7 +148,10 @@ public final class IpamExperiment {
         return (double) (System.nanoTime() - begin) / count;
     }
 
-    /** The least after a few collections: of four one alone leaves no garbage, and after any of them some thread may be given two megabytes to allocate from. */
+    /**
+     * Returns the minimum heap usage over several collections. Only one in four collections removes all garbage, and
+     * after any of them a thread may be given a two-megabyte allocation buffer.
+     */
     private static long used() {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 2 * 4; i++) {
@@ -163,7 +167,7 @@ public final class IpamExperiment {
         System.out.printf("| %s | %s | %.0f | %,d | %.3f |%n", what, who, nanos, bytes, (double) bytes / count);
     }
 
-    /** So that nothing is collected before it is measured. */
+    /** Keeps the state reachable, so that it is not collected before it is measured. */
     private static void keep(IpamState state) {
         if (state.usage().isEmpty()) {
             throw new IllegalStateException("no pools");

@@ -1,4 +1,4 @@
-/** What pools of addresses cost when they are full. */
+/** Measures the memory and time costs of full address pools. */
 @NullMarked
 package io.dunlin.benchmarks.ipam;
 

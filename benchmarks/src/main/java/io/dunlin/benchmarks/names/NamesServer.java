@@ -14,11 +14,14 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Answers on loopback for as many hosts as are asked for, as {@code host-N}, until it is ended: what benchmarks/names compares dnsmasq with. */
+/**
+ * A DNS server on loopback that serves a given number of names of the form {@code host-N} until it is killed.
+ * {@code benchmarks/names} compares it with dnsmasq.
+ */
 public final class NamesServer {
     private NamesServer() {}
 
-    /** Begins, with a port and a number of hosts as arguments. */
+    /** Runs the server. The arguments are the port and the number of hosts. */
     public static void main(String[] args) throws Exception {
         int port = Integer.parseInt(args[0]);
         int hosts = Integer.parseInt(args[1]);

@@ -1,4 +1,4 @@
-/** What names cost beside another server: benchmarks/names. */
+/** Compares the DNS server with dnsmasq; see {@code benchmarks/names}. */
 @NullMarked
 package io.dunlin.benchmarks.names;
 

@@ -20,13 +20,12 @@ import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
 
 /**
- * A program with sockets: those of the kernel, or those of an endpoint that it brings itself. It takes orders, a line each, and answers with a number, so that it stays warm between two
- * measurements.
- *
+ * A load generator that uses either kernel sockets or the sockets of an embedded endpoint. It reads one command per
+ * line and prints one number per command, so that the JVM stays warm between measurements.
  * <pre>
- *   stream ADDRESS SECONDS        bits a second that port {@value #SINK} of the address takes
- *   answers ADDRESS SECONDS       microseconds, in the middle, until 64 bytes are back from port {@value #ECHO}
- *   connections ADDRESS SECONDS   HTTP requests a second to port {@value #WEB}, each with a connection of its own
+ *   stream ADDRESS SECONDS        throughput to port {@value #SINK}, in bits per second
+ *   answers ADDRESS SECONDS       median round-trip time of 64 bytes to port {@value #ECHO}, in microseconds
+ *   connections ADDRESS SECONDS   HTTP requests per second to port {@value #WEB}, each on a new connection
  * </pre>
  */
 public final class SocketLoad {
@@ -45,7 +44,7 @@ public final class SocketLoad {
         this.client = client;
     }
 
-    /** Begins: {@code kernel}, or {@code overlay NAME UNDERLAY-ADDRESS ADDRESS JOIN}. */
+    /** Runs the program. The arguments are {@code kernel}, or {@code overlay NAME UNDERLAY-ADDRESS ADDRESS JOIN}. */
     public static void main(String[] args) throws Exception {
         if (args[0].equals("kernel")) {
             run(SocketFactory.getDefault(), ServerSocketFactory.getDefault());
@@ -129,9 +128,9 @@ public final class SocketLoad {
                 sent += PIECE;
             }
             socket.shutdownOutput();
-            int end = socket.getInputStream().read(); // when all has arrived
+            int end = socket.getInputStream().read(); // Returns when the sink has received everything.
             if (end >= 0) {
-                throw new IOException("an answer of a sink");
+                throw new IOException("unexpected data from the sink");
             }
             return sent * 8.0 * TimeUnit.SECONDS.toNanos(1) / (System.nanoTime() - begin);
         }
@@ -148,7 +147,7 @@ public final class SocketLoad {
             while (before - begin < nanos && count < times.length) {
                 socket.getOutputStream().write(question);
                 if (socket.getInputStream().readNBytes(question, 0, QUESTION) != QUESTION) {
-                    throw new IOException("the other side has ended");
+                    throw new IOException("the echo server closed the connection");
                 }
                 long now = System.nanoTime();
                 times[count++] = now - before;

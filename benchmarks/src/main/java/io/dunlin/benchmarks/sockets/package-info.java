@@ -1,4 +1,4 @@
-/** Java's sockets on an overlay, beside those of the kernel through a TUN device. */
+/** Compares user-space sockets on an overlay network with kernel sockets over a TUN device. */
 @NullMarked
 package io.dunlin.benchmarks.sockets;
 

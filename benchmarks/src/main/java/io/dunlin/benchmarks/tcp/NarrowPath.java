@@ -18,8 +18,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 
 /**
- * Two hosts and a relay between them, which is the narrowest link:
- *
+ * Two hosts connected by a relay that acts as the bottleneck link:
  * <pre>
  *   app: this JVM's sockets    w1: Linux's TCP, CUBIC          w2: Linux's TCP, receives
  *        │ 10.0.0.4                 │ TUN, 10.0.0.2                 │ TUN, 10.0.0.3
@@ -27,7 +26,7 @@ import java.net.Socket;
  * </pre>
  */
 final class NarrowPath implements AutoCloseable {
-    /** The TCP that sends. */
+    /** The TCP implementation of the sender. */
     enum Sender {
         DUNLIN,
         LINUX
@@ -36,7 +35,9 @@ final class NarrowPath implements AutoCloseable {
     private static final int PORT = 5001;
     private static final String RECEIVER = "10.0.0.3";
 
-    /** Whatever the machine's own default is: option 13 of level 6 is TCP_CONGESTION. */
+    /**
+     * The socat address, which selects CUBIC regardless of the system default. Option 13 of level 6 is TCP_CONGESTION.
+     */
     private static final String LINUX_SENDER =
             "TCP4:" + RECEIVER + ":" + PORT + ",setsockopt-string=6:13:cubic,linger=0";
 
@@ -45,7 +46,11 @@ final class NarrowPath implements AutoCloseable {
     private final OverlayNode b;
     private final Endpoint app;
 
-    /** @param lab ends with the program */
+    /**
+     * Builds the topology.
+     *
+     * @param lab the lab, which the caller closes when the program exits
+     */
     NarrowPath(NamespaceLab lab) throws IOException {
         this.lab = lab;
         lab.host("h1", "192.168.39.1/24")
@@ -81,7 +86,7 @@ final class NarrowPath implements AutoCloseable {
         return NetworkNamespace.of(lab.path(name));
     }
 
-    /** Puts such a link between the hosts, until it is closed. */
+    /** Connects the hosts with the given link, until the returned relay is closed. */
     LossyRelay link(LossyRelay.Faults faults, LossyRelay.Link link, long seed) throws IOException {
         return LossyRelay.start(
                 namespace("relay"),
@@ -102,7 +107,7 @@ final class NarrowPath implements AutoCloseable {
         return namespace("w2").call(() -> new ServerSocket(PORT));
     }
 
-    /** Begins a stream of zeros, which ends at once when it is closed: what has not arrived is thrown away. */
+    /** Starts sending a stream of zeros. Closing the result aborts the stream and discards undelivered data. */
     Closeable send(Sender sender) throws IOException {
         return switch (sender) {
             case DUNLIN -> {
@@ -125,7 +130,7 @@ final class NarrowPath implements AutoCloseable {
                 socket.getOutputStream().write(piece);
             }
         } catch (IOException e) {
-            // closed: the measurement is over, and one that ended before shows as a rate of nothing
+            // The socket is closed when the measurement ends. An earlier failure shows up as zero throughput.
         }
     }
 

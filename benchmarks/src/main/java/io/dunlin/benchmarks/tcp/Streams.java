@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Streams at the same time, and how much of each arrives. */
+/** Runs concurrent TCP streams and measures the throughput of each. */
 final class Streams implements AutoCloseable {
     private static final int PIECE = 1 << 16;
     private static final int DIAL_MILLIS = 30_000;
@@ -35,9 +35,9 @@ final class Streams implements AutoCloseable {
     }
 
     /**
-     * Returns the rate of each stream, in Mbit/s.
+     * Returns the throughput of each stream, in Mbit/s.
      *
-     * @param warmupSeconds that do not count
+     * @param warmupSeconds the initial period that is excluded from the measurement
      */
     static double[] measure(NarrowPath path, List<Sender> kinds, int warmupSeconds, int seconds)
             throws IOException, InterruptedException {
@@ -67,7 +67,7 @@ final class Streams implements AutoCloseable {
                 count.addAndGet(read);
             }
         } catch (IOException e) {
-            // closed: the measurement is over, and one that ended before shows as a rate of nothing
+            // The socket is closed when the measurement ends. An earlier failure shows up as zero throughput.
         }
     }
 

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Our TCP and Linux's on the same path, in turns and at the same time. {@code benchmarks/lab/narrow} runs it. */
+/**
+ * Compares Dunlin's TCP with Linux's on the same path, both separately and in competition. Run by
+ * {@code benchmarks/lab/narrow}.
+ */
 final class TcpExperiment {
     private static final LossyRelay.Link LINK = LossyRelay.Link.of(100, Duration.ofMillis(10));
     private static final LossyRelay.Faults LOSS = new LossyRelay.Faults(0.01, 0, 0, 0);
@@ -25,15 +28,15 @@ final class TcpExperiment {
         this.seconds = seconds;
     }
 
-    /** Takes the number of rounds and the seconds of each measurement. */
+    /** Runs the experiment. The arguments are the number of rounds and the seconds per measurement. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var lab = new NamespaceLab(1500);
-        Runtime.getRuntime().addShutdownHook(new Thread(lab::close)); // also when it is interrupted
+        Runtime.getRuntime().addShutdownHook(new Thread(lab::close)); // Cleans up even if the program is interrupted.
         try (var path = new NarrowPath(lab)) {
             var experiment = new TcpExperiment(path, Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]));
             experiment.alone();
-            experiment.together("Two of ours and two of Linux's", Sender.DUNLIN);
-            experiment.together("Four of Linux's", Sender.LINUX);
+            experiment.together("Two Dunlin and two Linux streams", Sender.DUNLIN);
+            experiment.together("Four Linux streams", Sender.LINUX);
         }
     }
 
@@ -47,16 +50,16 @@ final class TcpExperiment {
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 
-    /** One stream at a time on a path that loses one packet in a hundred. */
+    /** Measures one stream at a time on a path with 1% packet loss. */
     private void alone() throws IOException, InterruptedException {
-        print("One stream, 1 %% loss, 10 ms each way, Mbit/s%n%8s %8s %8s %8s", "round", "ours", "Linux's", "ratio");
+        print("One stream, 1 %% loss, 10 ms each way, Mbit/s%n%8s %8s %8s %8s", "round", "Dunlin", "Linux", "ratio");
         var ours = new double[rounds];
         var linux = new double[rounds];
         var ratios = new double[rounds];
         for (int i = 0; i < rounds; i++) {
             for (int turn = 0; turn < 2; turn++) {
                 Sender sender = (i + turn) % 2 == 0 ? Sender.DUNLIN : Sender.LINUX;
-                try (var _ = path.link(LOSS, LINK, i)) { // both lose the same packets of the path
+                try (var _ = path.link(LOSS, LINK, i)) { // The same seed gives both senders the same loss pattern.
                     double rate = Streams.measure(path, List.of(sender), 1, seconds)[0];
                     (sender == Sender.DUNLIN ? ours : linux)[i] = rate;
                 }
@@ -67,7 +70,7 @@ final class TcpExperiment {
         print("%8s %8.2f %8.2f %8.2f", "median", median(ours), median(linux), median(ratios));
     }
 
-    /** Four streams at a time on a path that loses nothing but what its queue has no room for. */
+    /** Measures four competing streams on a path whose only losses are queue overflows. */
     private void together(String title, Sender firstTwo) throws IOException, InterruptedException {
         print("%n%s, 100 Mbit/s, 10 ms each way, Mbit/s%n%8s %34s %10s", title, "round", "each", "2 : 2");
         var ratios = new double[rounds];
@@ -79,7 +82,7 @@ final class TcpExperiment {
                 String each = Arrays.stream(rates)
                         .mapToObj(rate -> String.format(Locale.ROOT, "%8.2f", rate))
                         .collect(Collectors.joining());
-                print("%8d %34s %10.2f   (%d found the queue full)", i + 1, each, ratios[i], relay.overflows());
+                print("%8d %34s %10.2f   (%d queue drops)", i + 1, each, ratios[i], relay.overflows());
             }
         }
         print("%8s %34s %10.2f", "median", "", median(ratios));

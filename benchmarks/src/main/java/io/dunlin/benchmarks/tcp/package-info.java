@@ -1,4 +1,4 @@
-/** An endpoint's own TCP beside Linux's on a narrow or lossy path. */
+/** Compares the user-space TCP with Linux's on a bandwidth-limited or lossy path. */
 @NullMarked
 package io.dunlin.benchmarks.tcp;
 

@@ -25,9 +25,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Both paths without system calls: UDP packets of 1,000 bytes between an endpoint and one behind another VTEP, one at a time and in batches
- * of {@value #BATCH}. Nanoseconds per packet.
- *
+ * Measures the inbound and outbound paths without system calls, in nanoseconds per packet. The traffic is 1,000-byte
+ * UDP packets between a local and a remote endpoint, processed singly and in batches of {@value #BATCH}.
  * <pre>{@code benchmarks/run --long PathBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -98,7 +97,7 @@ public class PathBenchmark {
         inboundBatch();
         if (counters.get(Counter.UNDERLAY_SENT_PACKETS) != BATCH
                 || counters.get(Counter.DEVICE_SENT_PACKETS) != BATCH) {
-            throw new IllegalStateException("not all packets pass: " + counters.drops());
+            throw new IllegalStateException("packets were dropped: " + counters.drops());
         }
     }
 

@@ -6,8 +6,9 @@ import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.packet.PacketBatch;
 
 /**
- * A device that receives the same packet over and over, and takes every packet. The bytes are written into the one batch it may be used
- * with the first time only, as no stage changes them: what is measured is the path, not the copy.
+ * A device that receives the same packet repeatedly and discards everything sent to it. It must always be used with the
+ * same batch, into which it writes the bytes only once, because no stage modifies them. The benchmark therefore
+ * measures the path and not the copy.
  */
 final class ReplayDevice implements PacketDevice {
     private static final int TCP_CHECKSUM = 16;
@@ -17,7 +18,7 @@ final class ReplayDevice implements PacketDevice {
     private final int checksumFrom;
     private int written;
 
-    /** How many packets the next call of {@link #receive} finds. */
+    /** The number of packets that the next call of {@link #receive} returns. */
     int waiting;
 
     ReplayDevice(byte[] packet) {
@@ -25,8 +26,10 @@ final class ReplayDevice implements PacketDevice {
     }
 
     /**
-     * @param segmentSize of a TCP super-packet; 0: it is an ordinary packet
-     * @param checksumFrom bytes before its TCP header
+     * Creates a device that may replay a GSO packet.
+     *
+     * @param segmentSize the segment size of a TCP GSO packet, or 0 for an ordinary packet
+     * @param checksumFrom the offset of the TCP header in the packet
      */
     ReplayDevice(byte[] packet, int segmentSize, int checksumFrom) {
         this.packet = packet;
@@ -70,7 +73,7 @@ final class ReplayDevice implements PacketDevice {
         return waiting;
     }
 
-    /** Only if it sends some itself: otherwise packets are to stay apart. */
+    /** Accepts coalesced packets only if the device replays GSO packets itself. */
     @Override
     public boolean takesSuperPackets(int protocol) {
         return segmentSize > 0;

@@ -7,11 +7,14 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
 
 /**
- * A socket that receives the same datagrams over and over, several at once if the kernel is to have joined them, and takes every datagram;
- * otherwise as {@link ReplayDevice}.
+ * The socket counterpart of {@link ReplayDevice}: it receives the same datagrams repeatedly and discards everything
+ * sent to it. Several datagrams per receive simulate UDP GRO.
  */
 final class ReplaySocket implements UdpBatchSocket {
-    /** What joining changes: the first datagram's headers. */
+    /**
+     * The number of leading bytes that are restored on each receive, because coalescing modifies the first datagram's
+     * headers.
+     */
     private static final int HEADERS = 128;
 
     private final byte[] datagrams;
@@ -19,10 +22,14 @@ final class ReplaySocket implements UdpBatchSocket {
     private final IpAddress peer;
     private int written;
 
-    /** How often the next call of {@link #receive} finds them. */
+    /** The number of copies of the datagrams that the next call of {@link #receive} returns. */
     int waiting;
 
-    /** @param size of each but the last */
+    /**
+     * Creates a socket that replays the given concatenated datagrams.
+     *
+     * @param size the length of each datagram but the last
+     */
     ReplaySocket(byte[] datagrams, int size, IpAddress peer) {
         this.datagrams = datagrams;
         this.size = size;

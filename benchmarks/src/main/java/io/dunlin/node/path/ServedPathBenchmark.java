@@ -34,9 +34,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Both paths of a network with a service, without system calls: UDP packets of 64 bytes to its VIP, and its backend's answers, each of another flow, at random
- * among all; one at a time and in batches of {@value #BATCH}. Nanoseconds per packet.
- *
+ * Measures the inbound and outbound paths of a network with a service, without system calls, in nanoseconds per packet.
+ * The traffic is 64-byte UDP packets to the VIP and the backend's replies, each from a randomly chosen flow, processed
+ * singly and in batches of {@value #BATCH}.
  * <pre>{@code benchmarks/run --long ServedPathBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -57,7 +57,7 @@ public class ServedPathBenchmark {
     private static final int UDP_SOURCE = 20;
     private static final int UDP_DESTINATION = 22;
     private static final int FRAME = 8 + 14;
-    /** Packets before they repeat. */
+    /** The number of packets before the flows repeat. */
     private static final int DRAWN = 1 << 20;
 
     @Param({"1000", "1000000"})
@@ -178,7 +178,7 @@ public class ServedPathBenchmark {
         return inbound.run(table, null, nowNanos++);
     }
 
-    /** The device of all clients. */
+    /** The device shared by all clients. */
     private final class Clients implements PacketDevice {
         private byte[][] packets = {};
 
@@ -230,7 +230,7 @@ public class ServedPathBenchmark {
         public void close() {}
     }
 
-    /** The socket that backends' answers come in by. */
+    /** The socket on which the backend's replies arrive. */
     private final class Backends implements UdpBatchSocket {
         private byte[][] datagrams = {};
 

@@ -23,9 +23,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Both paths without system calls, for bulk: a TCP super-packet of {@value #SEGMENTS} segments of {@value #SEGMENT} bytes leaves cut, and
- * arrives as one receive of as many datagrams, which are joined. Nanoseconds per super-packet.
- *
+ * Measures bulk transfer through the inbound and outbound paths without system calls, in nanoseconds per GSO packet.
+ * Outbound, a TCP GSO packet is split into {@value #SEGMENTS} segments of {@value #SEGMENT} bytes. Inbound, as many
+ * datagrams arrive in one receive and are coalesced.
  * <pre>{@code benchmarks/run --long SuperPacketPathBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -83,7 +83,8 @@ public class SuperPacketPathBenchmark {
         if (counters.get(Counter.SEGMENTS_CUT) != SEGMENTS
                 || counters.get(Counter.SEGMENTS_JOINED) != SEGMENTS
                 || counters.get(Counter.DEVICE_SENT_PACKETS) != 1) {
-            throw new IllegalStateException("it does not pass whole: " + counters.counts() + counters.drops());
+            throw new IllegalStateException(
+                    "the packet was not fully segmented and coalesced: " + counters.counts() + counters.drops());
         }
     }
 

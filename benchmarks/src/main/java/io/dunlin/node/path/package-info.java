@@ -1,4 +1,7 @@
-/** Benchmarks of the two paths, in their package as nobody else may call them. */
+/**
+ * Benchmarks of the inbound and outbound paths. They share the paths' package, because they need package-private
+ * access.
+ */
 @NullMarked
 package io.dunlin.node.path;
 
