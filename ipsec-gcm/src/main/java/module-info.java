@@ -1,4 +1,7 @@
-/** ESP (RFC 4303) with AES-GCM (RFC 4106), in UDP (RFC 3948): what protects an overlay's packets on the underlay. */
+/**
+ * Encrypts overlay packets on the underlay using ESP (RFC 4303) with AES-GCM (RFC 4106), encapsulated in UDP (RFC
+ * 3948).
+ */
 module io.dunlin.ipsec {
     requires transitive io.dunlin.vxlan;
     requires static transitive org.jspecify;

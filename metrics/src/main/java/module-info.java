@@ -1,5 +1,8 @@
-/** What a node counts: {@link io.dunlin.metrics.Exposition} as text for Prometheus, {@link io.dunlin.metrics.DunlinMetrics} for Micrometer. */
-@SuppressWarnings({"requires-automatic", "requires-transitive-automatic"}) // Micrometer is no named module
+/**
+ * A node's metrics: {@link io.dunlin.metrics.Exposition} renders them as text for Prometheus, and
+ * {@link io.dunlin.metrics.DunlinMetrics} binds them to Micrometer.
+ */
+@SuppressWarnings({"requires-automatic", "requires-transitive-automatic"}) // Micrometer is an automatic module
 module io.dunlin.metrics {
     requires transitive io.dunlin.node;
     requires java.management;

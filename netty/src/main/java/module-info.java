@@ -1,4 +1,7 @@
-/** Netty's channels on the TCP of an endpoint: {@link io.dunlin.netty.OverlaySocketChannel} dials, {@link io.dunlin.netty.OverlayServerSocketChannel} listens. */
+/**
+ * Netty channels over an endpoint's TCP stack: {@link io.dunlin.netty.OverlaySocketChannel} connects, and
+ * {@link io.dunlin.netty.OverlayServerSocketChannel} listens.
+ */
 module io.dunlin.netty {
     requires transitive io.dunlin.tcp;
     requires transitive io.netty.buffer;

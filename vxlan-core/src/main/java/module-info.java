@@ -1,6 +1,6 @@
 /**
- * The data path of an overlay network: packets in batches, wire formats, forwarding table, VXLAN encapsulation, and the TUN devices and
- * UDP sockets they move through.
+ * The data path of an overlay network: packet batches, wire formats, the forwarding table, VXLAN encapsulation, TUN
+ * devices and UDP sockets.
  */
 module io.dunlin.vxlan {
     requires static transitive org.jspecify;

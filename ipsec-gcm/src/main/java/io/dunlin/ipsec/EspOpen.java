@@ -7,17 +7,20 @@ import io.dunlin.ipsec.wire.EspTrailer;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Opens ESP packets of one security association, where they lie (RFC 4303 section 3.4). Belongs to one thread; allocates nothing but what the
- * engine does.
+ * Authenticates and decrypts the ESP packets of one security association in place (RFC 4303 section 3.4). Not
+ * thread-safe. Does not allocate, unless the engine does.
  */
 public final class EspOpen implements AutoCloseable {
-    /** Too short, not padded to four bytes, or with a trailer that fits nothing. */
+    /** The result for a packet that is too short, is not padded to four bytes, or has an invalid trailer. */
     public static final int MALFORMED = -1;
-    /** It came before, or is too old to tell. */
+    /** The result for a packet that is a replay, or is older than the replay window. */
     public static final int REPLAYED = -2;
-    /** Not sealed with this association's key, or changed on the way. */
+    /** The result for a packet that failed authentication: it was encrypted with another key or modified in transit. */
     public static final int NOT_AUTHENTIC = -3;
-    /** The payload is not of the protocol that was expected. Dummies, which RFC 4303 section 2.6 has us drop silently, are such. */
+    /**
+     * The result for a payload with an unexpected protocol. This includes dummy packets, which must be dropped silently
+     * (RFC 4303 section 2.6).
+     */
     public static final int OTHER_PROTOCOL = -4;
 
     private static final int LEAST = EspHeader.LENGTH + EspTrailer.ALIGNMENT + Aead.TAG_LENGTH;
@@ -33,12 +36,12 @@ public final class EspOpen implements AutoCloseable {
     }
 
     /**
-     * Opens one packet that bears this association's SPI.
+     * Authenticates and decrypts a packet that carries this association's SPI.
      *
-     * @param at where it begins; its payload will begin {@value EspHeader#LENGTH} bytes further on
-     * @param length of the packet
-     * @param nextHeader the payload's protocol
-     * @return the payload's length, or one of the constants, all of which are negative
+     * @param at the offset of the packet; the decrypted payload starts {@value EspHeader#LENGTH} bytes later
+     * @param length the packet length, in bytes
+     * @param nextHeader the expected protocol of the payload
+     * @return the payload length, or one of this class's negative error constants
      */
     public int open(Memory memory, int at, int length, int nextHeader) {
         if (length < LEAST || length % EspTrailer.ALIGNMENT != 0) {

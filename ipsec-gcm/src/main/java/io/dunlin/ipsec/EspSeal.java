@@ -7,8 +7,9 @@ import io.dunlin.ipsec.wire.EspTrailer;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Makes payloads ESP packets of one security association (RFC 4303 section 3.3), where they lie or elsewhere. The IV follows from the sequence number:
- * unique, as it must be (RFC 4106 section 3.1). Belongs to one thread; allocates nothing but what the engine does.
+ * Encrypts payloads into ESP packets of one security association (RFC 4303 section 3.3), in place or into another
+ * buffer. The IV is derived from the sequence number and is therefore unique, as RFC 4106 section 3.1 requires. Not
+ * thread-safe. Does not allocate, unless the engine does.
  */
 public final class EspSeal implements AutoCloseable {
     private final OutboundSa sa;
@@ -21,25 +22,28 @@ public final class EspSeal implements AutoCloseable {
         this.aead = engine.withKey(sa.key().key());
     }
 
-    /** Bytes of a packet with a payload of {@code payload} bytes. */
+    /** Returns the length in bytes of the ESP packet for a payload of {@code payload} bytes. */
     public static int sealedLength(int payload) {
         return EspHeader.LENGTH + payload + EspTrailer.lengthAfter(payload) + Aead.TAG_LENGTH;
     }
 
-    /** Sequence numbers for {@code count} packets: the first of them, or 0 if the association is used up, and nothing may be sent by it. */
+    /**
+     * Reserves sequence numbers for {@code count} packets and returns the first. Returns 0 if the association is
+     * exhausted and must not be used for sending.
+     */
     public long take(int count) {
         return sa.take(count);
     }
 
     /**
-     * Seals one packet.
+     * Encrypts one packet.
      *
-     * @param from where its payload begins
-     * @param payload its length; up to {@value EspTrailer#MAX_LENGTH} bytes behind it are overwritten
-     * @param to where the packet will begin, with room for {@link #sealedLength}: {@value EspHeader#LENGTH} bytes before the payload, or where
-     *     neither touches the other
-     * @param sequence a number that {@link #take} gave, used for nothing else
-     * @param nextHeader the payload's protocol
+     * @param from the offset of the payload
+     * @param payload the payload length; up to {@value EspTrailer#MAX_LENGTH} bytes after the payload are overwritten
+     * @param to the offset of the ESP packet, which needs {@link #sealedLength} bytes; it must be either
+     *     {@value EspHeader#LENGTH} bytes before the payload or not overlap it
+     * @param sequence a sequence number reserved with {@link #take} and never used before
+     * @param nextHeader the protocol of the payload
      */
     public void seal(Memory memory, int from, int payload, int to, long sequence, int nextHeader) {
         int trailer = EspTrailer.lengthAfter(payload);

@@ -5,17 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Security associations, <em>keys included</em>, as Wireshark has them in its table of ESP (the file {@code esp_sa} of a profile, {@code -o
- * 'uat:esp_sa:…'}), to read a capture along. For a person who asked for it, nowhere else.
+ * Formats security associations, <em>including their keys</em>, for Wireshark's ESP SA table (a profile's
+ * {@code esp_sa} file, or {@code -o 'uat:esp_sa:…'}), so that a capture can be decrypted. Show the output only at a
+ * user's explicit request.
  *
- * <p>Wireshark 4.0 knows no extended sequence numbers: it decrypts, and holds each ICV for wrong if it is to check it.
+ * <p>Wireshark 4.0 does not support extended sequence numbers. It decrypts the packets, but reports every ICV as
+ * invalid if ICV checking is enabled.
  */
 public final class EspTable {
     private static final String ALGORITHM = "AES-GCM with 16 octet ICV [RFC4106]";
 
     private EspTable() {}
 
-    /** One line for each association of a node, without line ends. */
+    /** Returns one line, without a line terminator, for each of a node's associations. */
     public static List<String> lines(IpAddress node, SecurityAssociations associations) {
         var lines = new ArrayList<String>();
         for (var each : associations.outbound()) {

@@ -1,21 +1,22 @@
 package io.dunlin.ipsec;
 
-/** Sequence numbers of 64 bits of which the wire carries the lower 32 (RFC 4303 section 2.2.1). */
+/** Extended sequence numbers: 64-bit numbers of which only the low 32 bits are transmitted (RFC 4303 section 2.2.1). */
 final class ExtendedSequence {
     private static final long LOW = 0xffff_ffffL;
 
     private ExtendedSequence() {}
 
     /**
-     * The number whose lower half came (RFC 4303 appendix A2): the one that lies in the window, or else in the 2^32 − size above it.
+     * Reconstructs a sequence number from its low half (RFC 4303 appendix A2). The result is within the replay window,
+     * or among the 2^32 − size numbers above it.
      *
-     * @param low the lower half
-     * @param highest the highest number that was authentic
-     * @param size of the replay window, below 2^32
-     * @return 0, which no packet has, if the number would lie before the first
+     * @param low the received low 32 bits
+     * @param highest the highest authenticated sequence number
+     * @param size the size of the replay window, less than 2^32
+     * @return the sequence number, or 0 (never valid) if it would precede the first
      */
     static long of(int low, long highest, int size) {
-        long lowest = highest - size + 1; // of the window; may lie before 0
+        long lowest = highest - size + 1; // the bottom of the window, which may be negative
         long candidate = (lowest & ~LOW) | Integer.toUnsignedLong(low);
         if (Integer.compareUnsigned(low, (int) lowest) < 0) {
             candidate += LOW + 1;

@@ -4,8 +4,9 @@ import io.dunlin.ipsec.aead.Aead;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * What AES-GCM is told beside a packet's text: the nonce, of salt and IV (RFC 4106 section 4), and the additional data, of SPI and sequence
- * number (section 5), 8 bytes or, with extended sequence numbers, 12.
+ * Holds the per-packet AES-GCM parameters. The nonce consists of the salt and the IV (RFC 4106 section 4). The
+ * additional authenticated data consists of the SPI and the sequence number (section 5), and is 8 bytes long, or 12
+ * with extended sequence numbers.
  */
 final class GcmNonce {
     private static final int IV = Aead.NONCE + SaKey.SALT_LENGTH;
@@ -23,7 +24,7 @@ final class GcmNonce {
 
     void set(long sequence, long iv) {
         memory.i64(IV, iv);
-        // Without a branch, so that code which was compiled for one kind serves the other.
+        // Branch-free, so that code compiled for one sequence number width also serves the other.
         memory.i64(SEQUENCE, sequence << Long.SIZE - sequenceBytes * Byte.SIZE);
     }
 

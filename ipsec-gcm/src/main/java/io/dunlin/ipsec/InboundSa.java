@@ -4,8 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * A security association that we receive by: its key, and which packets came already. Thread-safe: the network may spread a node's packets
- * over workers.
+ * An inbound security association: its key and its replay window. Thread-safe, because the packets from one node may be
+ * spread over several workers.
  */
 public final class InboundSa {
     private static final VarHandle HIGHEST;
@@ -24,30 +24,38 @@ public final class InboundSa {
     private final boolean isIvSequence;
     private final ReplayWindow window;
 
-    /** All bits where the IV is the whole number, else none. A mask, so that code which was compiled for one kind serves the other. */
+    /**
+     * All ones if the IV is the full sequence number, otherwise zero. Using a mask lets the same compiled code serve
+     * both cases.
+     */
     private final long ofIv;
 
-    /** As the window has it, or had it a moment ago: a number that has come since is found out by {@link #accept}. */
-    @SuppressWarnings("UnusedVariable") // through HIGHEST
+    /**
+     * A possibly stale copy of the window's highest sequence number. {@link #accept} detects any replay that this
+     * misses.
+     */
+    @SuppressWarnings("UnusedVariable") // accessed through HIGHEST
     private long highest;
 
     /**
-     * One that nothing came by.
+     * Creates an association that has not received any packets.
      *
-     * @param isExtended whether sequence numbers have 64 bits, of which the lower half travels
-     * @param isIvSequence whether the sender is known to use the whole number as IV, as we do. Then it need not be guessed, and is found again
-     *     after any gap; it is authenticated in either case
-     * @param window numbers below the highest that may still come: 64 · (2^n − 1)
+     * @param isExtended whether sequence numbers have 64 bits, of which the low 32 are transmitted
+     * @param isIvSequence whether the sender is known to use the full sequence number as the IV, as Dunlin does. The
+     *     high half then need not be inferred, and is recovered after a gap of any size. It is authenticated in both
+     *     cases
+     * @param window the size of the replay window, which must be 64 · (2^n − 1)
      */
     public InboundSa(Spi spi, SaKey key, boolean isExtended, boolean isIvSequence, int window) {
         this(spi, key, isExtended, isIvSequence, 1, window);
     }
 
     /**
-     * One that takes nothing below a number, as if all of it had come: what a sender begins with that does not begin with 1. Of extended numbers whose
-     * upper half is guessed it must be that number, or less than 2^31 away from it.
+     * Creates an association for a sender whose sequence numbers do not start at 1. Numbers below {@code first} are
+     * treated as replays. If the high half of extended sequence numbers must be inferred, {@code first} must be less
+     * than 2^31 away from the sender's number.
      *
-     * @param first the lowest that may come
+     * @param first the lowest acceptable sequence number
      */
     public InboundSa(Spi spi, SaKey key, boolean isExtended, boolean isIvSequence, long first, int window) {
         SequenceNumbers.checkFirst(first, isExtended);
@@ -73,8 +81,9 @@ public final class InboundSa {
     }
 
     /**
-     * The sequence number of a packet that is worth opening; 0 if it came before, or is too old to tell. Of most, which go on from the highest that
-     * came, that is seen without the lock, which took 2 % of what a node spent on receiving.
+     * Performs the replay check before decryption. Returns the full sequence number, or 0 if the packet is a replay or
+     * older than the window. The common case of a number above the highest avoids the lock, which cost 2% of a node's
+     * receive time.
      */
     long expect(int low, long iv) {
         long known = (long) HIGHEST.getOpaque(this);
@@ -94,13 +103,13 @@ public final class InboundSa {
         return (int) sequence == low && window.isNew(sequence) ? sequence : 0;
     }
 
-    /** Notes a packet that was authentic; false if another worker noted it first. */
+    /** Records an authenticated packet. Returns false if another worker recorded it first. */
     synchronized boolean accept(long sequence) {
         if (!window.isNew(sequence)) {
             return false;
         }
         window.accept(sequence);
-        HIGHEST.setOpaque(this, window.highest()); // to expect(), which decides nothing by it
+        HIGHEST.setOpaque(this, window.highest()); // read by expect(), only as a hint
         return true;
     }
 }

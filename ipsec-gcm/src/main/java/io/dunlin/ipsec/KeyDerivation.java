@@ -8,28 +8,29 @@ import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
 
 /**
- * Keys of security associations, by HKDF with SHA-256 (RFC 5869) from a key that all nodes share. Each direction of each pair has its own, and a
- * new one whenever one of both starts anew: their boot ids are random. So no node that was restarted, cloned or set back in time seals with a key
- * and a sequence number that were used before, and none that lost its replay windows takes again what it took before.
+ * Derives the keys of security associations from a cluster-wide key, using HKDF with SHA-256 (RFC 5869). Each direction
+ * of each pair of nodes has its own key. The key changes whenever either node restarts, because boot IDs are random. A
+ * node that was restarted, cloned or restored from a snapshot therefore never reuses a key and sequence number, and a
+ * node that lost its replay windows never accepts old packets again.
  */
 public final class KeyDerivation {
     public static final int BOOT_ID_LENGTH = 16;
 
-    // neither is the beginning of the other
+    // Neither context string is a prefix of the other.
     private static final byte[] CONTEXT = "dunlin esp 1".getBytes(UTF_8);
     private static final byte[] SHARED_CONTEXT = "dunlin shared 1".getBytes(UTF_8);
 
     private KeyDerivation() {}
 
     /**
-     * The key of one direction.
+     * Derives the key for one direction.
      *
-     * @param ringKey 16 or 32 bytes, and as many will the key have
-     * @param epoch of the ring key
-     * @param sender the sending node's id
-     * @param receiver the receiving node's id
-     * @param senderBoot {@value #BOOT_ID_LENGTH} random bytes, new with each start of the sender
-     * @param receiverBoot the same of the receiver
+     * @param ringKey the cluster key, 16 or 32 bytes; the derived key has the same length
+     * @param epoch the epoch of the ring key
+     * @param sender the ID of the sending node
+     * @param receiver the ID of the receiving node
+     * @param senderBoot the sender's boot ID: {@value #BOOT_ID_LENGTH} random bytes generated at each start
+     * @param receiverBoot the receiver's boot ID
      */
     public static SaKey derive(
             byte[] ringKey, long epoch, String sender, String receiver, byte[] senderBoot, byte[] receiverBoot) {
@@ -38,7 +39,7 @@ public final class KeyDerivation {
         checkBootId(receiverBoot);
         byte[] from = sender.getBytes(UTF_8);
         byte[] to = receiver.getBytes(UTF_8);
-        // lengths before what varies: no two inputs look the same
+        // Length prefixes make the encoding unambiguous.
         byte[] info = ByteBuffer.allocate(
                         CONTEXT.length + Long.BYTES + 2 * Integer.BYTES + from.length + to.length + 2 * BOOT_ID_LENGTH)
                 .put(CONTEXT)
@@ -54,11 +55,12 @@ public final class KeyDerivation {
     }
 
     /**
-     * A key for something else than ESP, which all that have the ring key share, and which tells nothing of it.
+     * Derives a key for a purpose other than ESP. All holders of the ring key derive the same key, and it reveals
+     * nothing about the ring key.
      *
-     * @param ringKey 16 or 32 bytes, and as many will the key have
-     * @param epoch of the ring key
-     * @param purpose what it is for: each has a key of its own
+     * @param ringKey the cluster key, 16 or 32 bytes; the derived key has the same length
+     * @param epoch the epoch of the ring key
+     * @param purpose a label for the key's use; each label yields a different key
      */
     public static byte[] derive(byte[] ringKey, long epoch, String purpose) {
         checkRingKey(ringKey);
@@ -76,19 +78,19 @@ public final class KeyDerivation {
             return KDF.getInstance("HKDF-SHA256")
                     .deriveData(HKDFParameterSpec.ofExtract().addIKM(ringKey).thenExpand(info, length));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a JDK without HKDF", e);
+            throw new IllegalStateException("this JDK does not provide HKDF", e);
         }
     }
 
     private static void checkRingKey(byte[] ringKey) {
         if (ringKey.length != 16 && ringKey.length != 32) {
-            throw new IllegalArgumentException("a ring key of " + ringKey.length + " bytes; allowed are 16 and 32");
+            throw new IllegalArgumentException("a ring key of " + ringKey.length + " bytes: expected 16 or 32");
         }
     }
 
     private static void checkBootId(byte[] bootId) {
         if (bootId.length != BOOT_ID_LENGTH) {
-            throw new IllegalArgumentException("a boot id of " + bootId.length + " bytes; it has " + BOOT_ID_LENGTH);
+            throw new IllegalArgumentException("a boot id of " + bootId.length + " bytes: expected " + BOOT_ID_LENGTH);
         }
     }
 }

@@ -4,8 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * A security association that we send by: its key, and the sequence numbers that are left. Thread-safe: workers that send to one node take
- * their numbers from here, each number once.
+ * An outbound security association: its key and its remaining sequence numbers. Thread-safe: all workers that send to a
+ * node reserve their sequence numbers here, and no number is issued twice.
  */
 public final class OutboundSa {
     private static final VarHandle USED;
@@ -21,38 +21,40 @@ public final class OutboundSa {
     private final Spi spi;
     private final SaKey key;
     private final boolean isExtended;
-    private final long before; // the first number
+    private final long before; // the sequence number before the first
     private final long last;
     private final long ivMask;
 
-    @SuppressWarnings("UnusedVariable") // through USED
+    @SuppressWarnings("UnusedVariable") // accessed through USED
     private volatile long used;
 
     /**
-     * One that nothing was sent by.
+     * Creates an association that has not sent any packets.
      *
-     * @param isExtended whether sequence numbers have 64 bits (RFC 4303 section 2.2.1), as the receiver must know
-     * @param packets that may be sent, after which it is of no use: numbers never begin anew (RFC 4303 section 3.3.3)
+     * @param isExtended whether sequence numbers have 64 bits (RFC 4303 section 2.2.1); the receiver must use the same
+     *     setting
+     * @param packets the number of packets after which the association is exhausted; sequence numbers never wrap (RFC
+     *     4303 section 3.3.3)
      */
     public OutboundSa(Spi spi, SaKey key, boolean isExtended, long packets) {
         this(spi, key, isExtended, 1, packets, 0);
     }
 
     /**
-     * One whose key may have been used before, as those that a person configures.
+     * Creates an association whose key may have been used before, such as a manually configured one.
      *
-     * @param first the first sequence number: 1, or one above all that the receiver has seen, so that it does not take what comes for a replay.
-     *     From there numbers only go up, so that none is used twice wherever they begin
-     * @param packets that may be sent, counted from the first
-     * @param ivMask a random number, drawn anew each time: IVs are the sequence numbers XOR this, so that another run's are, in all
-     *     likelihood, others
+     * @param first the first sequence number: 1, or a number above all that the receiver has seen, so that packets are
+     *     not rejected as replays. Numbers only increase from there, so none is used twice
+     * @param packets the number of packets that may be sent, starting at {@code first}
+     * @param ivMask a fresh random number. Each IV is the sequence number XOR this mask, so IVs almost certainly differ
+     *     from those of earlier runs
      */
     public OutboundSa(Spi spi, SaKey key, boolean isExtended, long first, long packets, long ivMask) {
         SequenceNumbers.checkFirst(first, isExtended);
         long most = SequenceNumbers.last(isExtended) - (first - 1);
         if (packets < 1 || packets > most) {
-            throw new IllegalArgumentException(packets + " packets by one security association"
-                    + (first == 1 ? "" : " from number " + first) + "; allowed are 1 to " + most);
+            throw new IllegalArgumentException(packets + " packets for one security association"
+                    + (first == 1 ? "" : " starting at sequence number " + first) + ": expected 1 to " + most);
         }
         this.spi = spi;
         this.key = key;
@@ -75,26 +77,26 @@ public final class OutboundSa {
         return key;
     }
 
-    /** The IV of a packet: no two sequence numbers have the same. */
+    /** Returns the IV for a sequence number. Different numbers have different IVs. */
     long iv(long sequence) {
         return sequence ^ ivMask;
     }
 
     /**
-     * Takes sequence numbers.
+     * Reserves {@code count} sequence numbers.
      *
-     * @return the first of {@code count}; 0 if there are not so many left
+     * @return the first number, or 0 if not enough are left
      */
     long take(int count) {
         long taken = (long) USED.getAndAdd(this, (long) count);
         if (taken > last - count) {
-            USED.setVolatile(this, last); // so that it never comes round, however often it is asked
+            USED.setVolatile(this, last); // keeps repeated calls from overflowing the counter
             return 0;
         }
         return taken + 1;
     }
 
-    /** Packets that were sent, or could have been. */
+    /** Returns the number of sequence numbers reserved so far. */
     public long used() {
         return Math.min(used, last) - before;
     }

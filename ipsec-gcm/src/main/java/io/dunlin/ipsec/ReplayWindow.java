@@ -3,8 +3,8 @@ package io.dunlin.ipsec;
 import java.util.Arrays;
 
 /**
- * Which sequence numbers came already (RFC 4303 section 3.4.3), in the ring of words of RFC 6479: as the window moves on, words are cleared
- * and nothing is shifted. Sequence numbers are unsigned and begin with 1.
+ * The anti-replay window (RFC 4303 section 3.4.3), implemented as the ring of words described in RFC 6479: advancing
+ * the window clears words instead of shifting bits. Sequence numbers are unsigned and start at 1.
  *
  * <p>Not thread-safe.
  */
@@ -16,35 +16,35 @@ final class ReplayWindow {
     private long highest;
 
     /**
-     * A window that nothing came in yet.
+     * Creates an empty window.
      *
-     * @param first what is below counts as come
-     * @param size how far below the highest a number may be and still be told apart; a multiple of 64, and one word less than a power of
-     *     two of them
+     * @param first the first valid sequence number; lower numbers count as already received
+     * @param size how far below the highest number a packet can still be accepted; must be 64 · (2^n − 1)
      */
     ReplayWindow(long first, int size) {
         int wordCount = size / WORD + 1;
         if (size <= 0 || size % WORD != 0 || Integer.bitCount(wordCount) != 1) {
             throw new IllegalArgumentException(
-                    "a replay window of " + size + "; it has 64 · (2^n − 1) numbers, like 64, 4032 or 8128");
+                    "a replay window of " + size + ": expected a size of 64 · (2^n − 1), such as 64, 4032 or 8128");
         }
         this.size = size;
         this.words = new long[wordCount];
         this.highest = first - 1;
         Arrays.fill(words, -1);
-        words[word(highest)] = -1L >>> (WORD - 1 - (highest & WORD - 1)); // what is above it in its word may come
+        // higher numbers in the same word are still acceptable
+        words[word(highest)] = -1L >>> (WORD - 1 - (highest & WORD - 1));
     }
 
     int size() {
         return size;
     }
 
-    /** The highest number that came; the one before the first if none did. */
+    /** Returns the highest number received, or the number before the first if none was. */
     long highest() {
         return highest;
     }
 
-    /** Whether the number did not come yet, and is not too old to tell. */
+    /** Returns whether the number has not been received and is not older than the window. */
     boolean isNew(long sequence) {
         if (sequence == 0) {
             return false;
@@ -55,7 +55,7 @@ final class ReplayWindow {
         return Long.compareUnsigned(highest - sequence, size) < 0 && (words[word(sequence)] & bit(sequence)) == 0;
     }
 
-    /** Notes a number that {@link #isNew} and whose packet was authentic. */
+    /** Records the number of an authenticated packet. The number must have passed {@link #isNew}. */
     void accept(long sequence) {
         if (Long.compareUnsigned(sequence, highest) > 0) {
             long steps = Math.min((sequence >>> 6) - (highest >>> 6), words.length);
@@ -72,6 +72,6 @@ final class ReplayWindow {
     }
 
     private static long bit(long sequence) {
-        return 1L << sequence; // by its last six bits
+        return 1L << sequence; // the shift uses only the low six bits
     }
 }

@@ -7,7 +7,10 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A key and a salt (RFC 4106 section 8.1) of one direction between two nodes. Lies outside the heap, and is wiped when closed. Thread-safe. */
+/**
+ * The key and salt (RFC 4106 section 8.1) for one direction between two nodes. The key is stored off-heap and wiped on
+ * close. Thread-safe.
+ */
 public final class SaKey implements AutoCloseable {
     public static final int SALT_LENGTH = 4;
 
@@ -16,16 +19,16 @@ public final class SaKey implements AutoCloseable {
     private final int salt;
 
     /**
-     * Takes what is in an array, which is wiped.
+     * Copies the key and salt from an array, and wipes the array.
      *
-     * @param keyAndSalt 16 or 32 bytes of key, and 4 of salt
-     * @throws IllegalArgumentException if it has another length
+     * @param keyAndSalt a key of 16 or 32 bytes, followed by 4 bytes of salt
+     * @throws IllegalArgumentException if the array has any other length
      */
     public SaKey(byte[] keyAndSalt) {
         int length = keyAndSalt.length - SALT_LENGTH;
         if (length != 16 && length != 32) {
             throw new IllegalArgumentException(
-                    "key and salt of " + keyAndSalt.length + " bytes; allowed are 20 (AES-128) and 36 (AES-256)");
+                    "key and salt of " + keyAndSalt.length + " bytes: expected 20 (AES-128) or 36 (AES-256)");
         }
         key = arena.allocate(length);
         MemorySegment.copy(keyAndSalt, 0, key, JAVA_BYTE, 0, length);
@@ -33,7 +36,7 @@ public final class SaKey implements AutoCloseable {
         Arrays.fill(keyAndSalt, (byte) 0);
     }
 
-    /** The key's bytes, only to read. */
+    /** Returns the key bytes, which the caller must not modify. */
     MemorySegment key() {
         return key;
     }
@@ -42,7 +45,10 @@ public final class SaKey implements AutoCloseable {
         return salt;
     }
 
-    /** What an analyser of packets needs to read along: 0x and the digits of key and salt. For a person who asked for it, nowhere else. */
+    /**
+     * Returns the secret key and salt in hexadecimal with a 0x prefix, as packet analyzers need them for decryption.
+     * Show the result only at a user's explicit request.
+     */
     public String reveal() {
         var digits = new StringBuilder("0x");
         for (byte each : key.toArray(JAVA_BYTE)) {
@@ -51,7 +57,7 @@ public final class SaKey implements AutoCloseable {
         return digits.append("%08x".formatted(salt)).toString();
     }
 
-    /** Says nothing of the key. */
+    /** Returns the algorithm name, without any key material. */
     @Override
     public String toString() {
         return "AES-" + 8 * key.byteSize();

@@ -6,40 +6,42 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * All security associations a node has at one moment: one to send by for each VTEP, and those it receives by, which the SPI tells apart. An
- * immutable snapshot: a change is another one. It does not own its keys: who made them wipes them once no node uses the snapshot any more.
+ * An immutable snapshot of a node's security associations: one outbound association per VTEP, and inbound associations
+ * identified by SPI. The snapshot does not own its keys. Their creator must wipe them once no node uses the snapshot.
  *
- * @param outbound at most one for a VTEP
- * @param inbound at most one for an SPI; a VTEP may have several, as while keys turn
+ * @param outbound the outbound associations, at most one per VTEP
+ * @param inbound the inbound associations, at most one per SPI; a VTEP may have several, for example during key
+ *     rotation
  */
 public record SecurityAssociations(List<Outbound> outbound, List<Inbound> inbound) {
     private static final int MAX_PORT = 65_535;
 
     /**
-     * What packets for a VTEP are sealed by.
+     * The association that encrypts packets for a VTEP.
      *
-     * @param vtep its underlay address
-     * @param port of UDP it takes ESP on; 0: that of the data path
+     * @param vtep the VTEP's underlay address
+     * @param port the UDP port on which the VTEP receives ESP, or 0 for the data-path port
      */
     public record Outbound(IpAddress vtep, int port, OutboundSa sa) {
         public Outbound {
             if (port < 0 || port > MAX_PORT) {
-                throw new IllegalArgumentException("ESP port " + port + " of VTEP " + vtep + ": allowed are 1 to "
-                        + MAX_PORT + ", or 0 for the data path's");
+                throw new IllegalArgumentException("ESP port " + port + " of VTEP " + vtep + ": expected 1 to "
+                        + MAX_PORT + ", or 0 for the data-path port");
             }
         }
     }
 
     /**
-     * What packets of a VTEP are opened by. No other may use it.
+     * An association that decrypts packets from one specific VTEP.
      *
-     * @param vtep its underlay address
+     * @param vtep the VTEP's underlay address
      */
     public record Inbound(IpAddress vtep, InboundSa sa) {
         public Inbound {
             if (!sa.spi().isOwn()) {
-                throw new IllegalArgumentException("SPI " + sa.spi() + " to receive by from " + vtep
-                        + ": allowed are 0x80000000 to 0xffffffff, which VXLAN on the same port cannot be taken for");
+                throw new IllegalArgumentException(
+                        "inbound SPI " + sa.spi() + " for " + vtep
+                                + ": expected 0x80000000 to 0xffffffff, so that ESP can be distinguished from VXLAN on the same port");
             }
         }
     }
@@ -53,19 +55,19 @@ public record SecurityAssociations(List<Outbound> outbound, List<Inbound> inboun
         for (Outbound each : outbound) {
             if (!vteps.add(each.vtep())) {
                 throw new IllegalArgumentException(
-                        "two security associations to send to " + each.vtep() + " by: keep one");
+                        "two outbound security associations for " + each.vtep() + ": keep only one");
             }
         }
         var spis = new HashSet<Spi>();
         for (Inbound each : inbound) {
             if (!spis.add(each.sa().spi())) {
-                throw new IllegalArgumentException("two security associations to receive by have SPI "
-                        + each.sa().spi() + ": give each its own");
+                throw new IllegalArgumentException("two inbound security associations have SPI "
+                        + each.sa().spi() + ": give each its own SPI");
             }
         }
     }
 
-    /** These, and of the others those for VTEPs and SPIs that these have none for. */
+    /** Returns the union of both snapshots. Where they have the same VTEP or SPI, this snapshot takes precedence. */
     public SecurityAssociations and(SecurityAssociations others) {
         var sending = new ArrayList<>(outbound);
         for (Outbound other : others.outbound()) {
@@ -83,7 +85,7 @@ public record SecurityAssociations(List<Outbound> outbound, List<Inbound> inboun
         return new SecurityAssociations(sending, receiving);
     }
 
-    /** Wipes all keys. No node may use them any more. */
+    /** Wipes all keys. No node may still be using them. */
     public void wipe() {
         outbound.forEach(each -> each.sa().key().close());
         inbound.forEach(each -> each.sa().key().close());

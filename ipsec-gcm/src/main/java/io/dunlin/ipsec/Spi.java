@@ -1,10 +1,10 @@
 package io.dunlin.ipsec;
 
 /**
- * A security parameters index (RFC 4303 section 2.1): names a security association to its receiver.
+ * A security parameters index (RFC 4303 section 2.1), which identifies a security association to its receiver.
  *
- * @param value 256 and up as unsigned; what is below is reserved. Those that nodes choose have the upper bit set ({@link #isOwn}): the first
- *     byte then tells ESP from a VXLAN header on one port
+ * @param value an unsigned value of at least 256; lower values are reserved. SPIs chosen by nodes have the high bit set
+ *     ({@link #isOwn}), so that the first byte distinguishes ESP from VXLAN on the same port
  */
 public record Spi(int value) {
     private static final int FIRST = 256;
@@ -12,11 +12,11 @@ public record Spi(int value) {
     public Spi {
         if (Integer.compareUnsigned(value, FIRST) < 0) {
             throw new IllegalArgumentException(
-                    "SPI " + Integer.toUnsignedString(value) + " is reserved: allowed are 256 to 4294967295");
+                    "SPI " + Integer.toUnsignedString(value) + " is reserved: expected 256 to 4294967295");
         }
     }
 
-    /** Whether it is of the half that nodes choose from. */
+    /** Returns whether the SPI is in the upper half of the range, from which nodes choose their own SPIs. */
     public boolean isOwn() {
         return value < 0;
     }

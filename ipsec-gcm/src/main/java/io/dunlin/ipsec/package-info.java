@@ -1,4 +1,4 @@
-/** ESP with AES-GCM: security associations, replay windows, and the keys they are derived from. */
+/** ESP with AES-GCM: security associations, replay windows and key derivation. */
 @NullMarked
 package io.dunlin.ipsec;
 

@@ -15,29 +15,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Has a registry of Micrometer show what a node measures:
- *
+ * Binds a node's metrics to a Micrometer registry:
  * <pre>{@code
  * new DunlinMetrics(node).bindTo(registry);
  * }</pre>
  *
- * <p>Each meter has the tag {@code node}. In a registry for Prometheus they have the names that {@link Exposition} gives them.
+ * <p>Every meter has the tag {@code node}. In a Prometheus registry, the meters have the same names as in
+ * {@link Exposition}.
  *
- * <p>Networks and services come and go. The first meter that is read after a second or more has the node asked anew, and adds and removes meters then: a network is
- * there from the scrape after the next.
+ * <p>Values are cached for one second. The first read after that queries the node, and adds or removes meters for
+ * networks and services. A new network therefore appears in the second scrape after its creation.
  *
- * <p>A program that goes on without the node, or with another one of its name, closes this object with it: registries keep a meter until it is removed, and take no second
- * one of the same name and tags.
+ * <p>Close this object together with the node if the application keeps running, especially if it starts another node
+ * with the same name. Registries keep a meter until it is removed, and do not accept a second one with the same name
+ * and tags.
  */
 public final class DunlinMetrics implements MeterBinder, AutoCloseable {
-    /** One scrape reads all meters within this time, and asks the node once. */
+    /** How long values are cached. A scrape reads all meters within this time, so it queries the node once. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final OverlayNode node;
     private final LongSupplier nanoClock;
     private final LongSupplier wallClock;
 
-    // all under this
+    // guarded by this
     private final List<MeterRegistry> registries = new ArrayList<>();
     private final Map<Series, Map<MeterRegistry, io.micrometer.core.instrument.Meter>> meters = new HashMap<>();
     private Map<Series, Double> values = Map.of();
@@ -53,7 +54,7 @@ public final class DunlinMetrics implements MeterBinder, AutoCloseable {
         this.wallClock = wallClock;
     }
 
-    /** One meter of the registry. */
+    /** One time series, which corresponds to one meter in a registry. */
     private record Series(Meter<Reading> meter, List<String> labels) {
         Tags tags(String node) {
             var tags = new ArrayList<Tag>();
@@ -110,7 +111,10 @@ public final class DunlinMetrics implements MeterBinder, AutoCloseable {
         }
     }
 
-    /** Registries hold the object of a meter weakly and its function strongly: the function refers to us, so that we live as long as the meters. */
+    /**
+     * Registers a series. Registries reference a meter's state object weakly and its function strongly, so the function
+     * captures this object to keep it alive as long as its meters.
+     */
     private io.micrometer.core.instrument.Meter register(Series series, MeterRegistry registry) {
         Meter<Reading> meter = series.meter();
         Tags tags = series.tags(node.name());
@@ -129,7 +133,7 @@ public final class DunlinMetrics implements MeterBinder, AutoCloseable {
                 .register(registry);
     }
 
-    /** As Micrometer's own names are. */
+    /** Converts a name to Micrometer's dotted convention. */
     private static String dotted(String name) {
         return name.replace('_', '.');
     }

@@ -5,13 +5,12 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * What a node and its process measure, as text for Prometheus and whatever else scrapes:
- *
+ * Renders the metrics of a node and its process as text for Prometheus and compatible scrapers:
  * <pre>{@code
  * String text = new Exposition(node).text(TextFormat.OPENMETRICS);
  * }</pre>
  *
- * <p>Any thread.
+ * <p>Thread-safe.
  */
 public final class Exposition {
     private final OverlayNode node;
@@ -21,13 +20,13 @@ public final class Exposition {
         this(node, System::currentTimeMillis);
     }
 
-    /** @param wallClock milliseconds since 1970 */
+    /** @param wallClock supplies the time in milliseconds since the epoch */
     Exposition(OverlayNode node, LongSupplier wallClock) {
         this.node = node;
         this.wallClock = wallClock;
     }
 
-    /** All meters as they are now. */
+    /** Returns the current values of all metrics in the given format. */
     public String text(TextFormat format) {
         var text = new MetricsText(format);
         add(NodeMeters.ALL, Reading.of(node, wallClock.getAsLong()), text);

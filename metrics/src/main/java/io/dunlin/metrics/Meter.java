@@ -3,21 +3,21 @@ package io.dunlin.metrics;
 import java.util.List;
 
 /**
- * One thing that is measured: in Prometheus' words a family of metrics.
+ * The definition of one metric, which Prometheus calls a metric family.
  *
- * @param name as Prometheus has it, without {@code _total} or {@code _info}
- * @param unit what the name ends with, such as {@code bytes}; empty for plain numbers
- * @param help one line for people
- * @param labels names of the labels that its series differ by
- * @param reader finds the values
+ * @param name the Prometheus name, without the {@code _total} or {@code _info} suffix
+ * @param unit the unit with which the name ends, such as {@code bytes}, or empty for a dimensionless number
+ * @param help a one-line description
+ * @param labels the names of the labels that distinguish the metric's series
+ * @param reader reads the metric's values
  */
 record Meter<T>(String name, Kind kind, String unit, String help, List<String> labels, Reader<T> reader) {
     enum Kind {
-        /** Only grows, until the program starts anew. */
+        /** A value that only increases until the process restarts. */
         COUNTER("counter", "_total"),
-        /** Goes up and down. */
+        /** A value that can increase and decrease. */
         GAUGE("gauge", ""),
-        /** Texts that belong to the program, as labels of a 1. */
+        /** Textual information, exposed as the labels of a series with the value 1. */
         INFO("info", "_info");
 
         private final String text;
@@ -28,32 +28,32 @@ record Meter<T>(String name, Kind kind, String unit, String help, List<String> l
             this.suffix = suffix;
         }
 
-        /** As OpenMetrics has it. */
+        /** Returns the OpenMetrics type name. */
         String text() {
             return text;
         }
 
-        /** What the names of its series end with. */
+        /** Returns the suffix of the series names. */
         String suffix() {
             return suffix;
         }
     }
 
-    /** Reads a meter's values out of {@code T}. */
+    /** Reads a metric's values from a source of type {@code T}. */
     interface Reader<T> {
         void read(T source, Series series);
     }
 
-    /** Takes the values of a meter. */
+    /** Receives the values of a metric. */
     interface Series {
         /**
-         * Takes the value of one series.
+         * Adds the value of one series.
          *
-         * @param labels the values of the meter's labels, in their order
+         * @param labels the label values, in the order of the metric's label names
          */
         void add(double value, String... labels);
 
-        /** Takes a count. Beyond 2<sup>53</sup> it is rounded, as all that Prometheus keeps is. */
+        /** Adds a count. Values above 2<sup>53</sup> are rounded, because Prometheus stores all values as doubles. */
         default void add(long count, String... labels) {
             add((double) count, labels);
         }
@@ -74,7 +74,7 @@ record Meter<T>(String name, Kind kind, String unit, String help, List<String> l
         return new Meter<>(name, Kind.GAUGE, unit, help, labels, reader);
     }
 
-    /** The name of its series. */
+    /** Returns the series name, including the suffix. */
     String seriesName() {
         return name + kind.suffix();
     }

@@ -1,11 +1,11 @@
 package io.dunlin.metrics;
 
 /**
- * Writes meters as text: OpenMetrics 1.0, or Prometheus' format 0.0.4. They differ in what a counter is called where it is described, in units, in how quotes in
- * descriptions are written, and in the last line. Used by one thread.
+ * Writes metrics in the OpenMetrics 1.0 or Prometheus 0.0.4 text format. The formats differ in a counter's name in
+ * metadata lines, in units, in the escaping of quotes in help text, and in the final line. Not thread-safe.
  */
 final class MetricsText {
-    /** Room for some two hundred series. */
+    /** The initial buffer capacity, enough for about two hundred series. */
     private static final int USUAL_LENGTH = 32 << 10;
 
     private final boolean isOpenMetrics;
@@ -15,7 +15,10 @@ final class MetricsText {
         this.isOpenMetrics = format == TextFormat.OPENMETRICS;
     }
 
-    /** Describes a meter, and takes its values. One without values is left out. */
+    /**
+     * Returns a sink for a metric's values. Its metadata is written with the first value, so a metric without values is
+     * omitted.
+     */
     Meter.Series begin(Meter<?> meter) {
         return new Meter.Series() {
             private boolean isDescribed;
@@ -23,8 +26,8 @@ final class MetricsText {
             @Override
             public void add(double value, String... labels) {
                 if (labels.length != meter.labels().size()) {
-                    throw new IllegalArgumentException(
-                            meter.name() + " has labels " + meter.labels() + ", and not " + labels.length);
+                    throw new IllegalArgumentException(meter.name() + " has labels " + meter.labels()
+                            + ", but the number of label values is " + labels.length);
                 }
                 if (!isDescribed) {
                     describe(meter);
@@ -72,7 +75,7 @@ final class MetricsText {
         }
     }
 
-    /** Whole numbers without a fraction, as people expect them. */
+    /** Appends a value, omitting the fraction of a whole number for readability. */
     private void append(double value) {
         long whole = (long) value;
         if (whole == value && whole != Long.MAX_VALUE) {
@@ -82,7 +85,7 @@ final class MetricsText {
         }
     }
 
-    /** All of it. */
+    /** Returns the complete text. */
     String finish() {
         return isOpenMetrics ? text.append("# EOF\n").toString() : text.toString();
     }

@@ -23,14 +23,15 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The one list of what a node measures. Series are by network, service, state or reason, never by endpoint: their number follows from the configuration, not
- * from the load. Where a state or reason is one of a few, all of them are there from the start, so that the first change of each is seen.
+ * The definitions of all node metrics. Series are labelled by network, service, state or reason, never by endpoint, so
+ * their cardinality depends on the configuration and not on the load. Every value of a state or reason label is
+ * exported from the start, so that its first change is visible.
  */
 final class NodeMeters {
     private static final List<String> NONE = List.of();
     private static final List<String> NETWORK = List.of("network");
 
-    /** In the order in which they are shown. */
+    /** All metrics, in output order. */
     static final List<Meter<Reading>> ALL = Stream.of(
                     node(), tcpMemory(), stages(), cluster(), networks(), services(), keys())
             .flatMap(List::stream)
@@ -44,7 +45,7 @@ final class NodeMeters {
                         "dunlin_node",
                         Meter.Kind.INFO,
                         "",
-                        "The node, and what carries its data path.",
+                        "The node's name, data-path address and socket implementation.",
                         List.of("node", "address", "socket"),
                         (now, series) -> series.add(
                                 1,
@@ -54,14 +55,13 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_underlay_mtu_bytes",
                         "bytes",
-                        "The largest IP packet of the underlay.",
+                        "The MTU of the underlay.",
                         NONE,
                         (now, series) -> series.add(now.node().underlayMtu())),
                 Meter.gauge(
                         "dunlin_awaited",
                         "",
-                        "What the node waits for before packets pass to the nodes that are there: news of them, or"
-                                + " keys.",
+                        "Conditions that the node is waiting for before it can reach its peers: peer state or keys.",
                         NONE,
                         (now, series) -> series.add(now.node().waitsFor().size())),
                 Meter.gauge(
@@ -86,13 +86,13 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_tcp_memory_used_bytes",
                         "bytes",
-                        "The memory that the node's own TCP connections hold.",
+                        "Memory used by the node's user-space TCP connections.",
                         NONE,
                         (now, series) -> series.add(now.node().bufferBudget().used())),
                 Meter.gauge(
                         "dunlin_tcp_memory_limit_bytes",
                         "bytes",
-                        "The memory budget of the node's own TCP connections.",
+                        "The memory budget for the node's user-space TCP connections.",
                         NONE,
                         (now, series) -> series.add(now.node().bufferBudget().limit())),
                 Meter.counter(
@@ -109,7 +109,7 @@ final class NodeMeters {
                         (now, series) -> series.add(now.node().bufferBudget().evictedConnections())));
     }
 
-    /** What the stages count, each under its own name. */
+    /** Returns the data path metrics: one for each counter, plus the drop counts. */
     private static List<Meter<Reading>> stages() {
         var meters = new ArrayList<Meter<Reading>>();
         for (Counter counter : Counter.values()) {
@@ -130,7 +130,7 @@ final class NodeMeters {
         meters.add(Meter.counter(
                 "dunlin_underlay_queue_drops",
                 "",
-                "Datagrams that the kernel dropped, as the data path's sockets were full.",
+                "Datagrams that the kernel dropped because the data path's socket buffers were full.",
                 NONE,
                 (now, series) -> SocketDrops.of(
                                 now.node().dataPath(), now.node().config().port())
@@ -143,20 +143,20 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_members",
                         "",
-                        "Members of the gossip cluster that are there, this node among them.",
+                        "Live members of the gossip cluster, including this node.",
                         NONE,
                         (now, series) ->
                                 now.cluster().map(ClusterStats::members).ifPresent(series::add)),
                 Meter.gauge(
                         "dunlin_peers",
                         "",
-                        "Other nodes, by what gossip holds them for.",
+                        "Other nodes, by their gossip membership state.",
                         List.of("state"),
                         (now, series) -> addAll(PeerStatus.State.values(), now.peers(), PeerStatus::state, series)),
                 Meter.gauge(
                         "dunlin_peer_paths",
                         "",
-                        "Other nodes, by whether packets of workloads get there and back.",
+                        "Other nodes, by whether workload packets reach them and return.",
                         List.of("state"),
                         (now, series) -> addAll(
                                 PeerPath.State.values(),
@@ -166,14 +166,14 @@ final class NodeMeters {
                 Meter.counter(
                         "dunlin_address_conflicts",
                         "",
-                        "Times that an address was claimed that another endpoint had.",
+                        "Claims of an address that another endpoint already had.",
                         NONE,
                         (now, series) ->
                                 now.cluster().map(ClusterStats::conflicts).ifPresent(series::add)),
                 Meter.counter(
                         "dunlin_refused_records",
                         "",
-                        "What other nodes told and was not taken.",
+                        "Records from other nodes that were rejected.",
                         List.of("reason"),
                         (now, series) -> now.cluster().ifPresent(cluster -> {
                             for (ClusterStats.Refusal reason : ClusterStats.Refusal.values()) {
@@ -187,7 +187,7 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_network_endpoints",
                         "",
-                        "Endpoints: on this node, on others, and those made known by hand.",
+                        "Endpoints on this node (here), on other nodes (elsewhere), and statically configured (by-hand).",
                         List.of("network", "place"),
                         (now, series) -> now.networks().forEach(network -> {
                             series.add(network.here(), network.name(), "here");
@@ -209,7 +209,7 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_network_addresses",
                         "",
-                        "Addresses of subnets that this node grants.",
+                        "Addresses in the subnets from which this node allocates.",
                         List.of("network", "subnet", "state"),
                         (now, series) -> now.pools().networks().forEach(network -> addresses(network, series))));
     }
@@ -232,7 +232,7 @@ final class NodeMeters {
         }
     }
 
-    /** IPv6 subnets have more addresses than a signed number holds. */
+    /** Converts an unsigned count. IPv6 subnets have more addresses than a signed long can hold. */
     private static double unsigned(long count) {
         return count >= 0 ? count : 0x1p64 + count;
     }
@@ -242,7 +242,7 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_service_backends",
                         "",
-                        "Backends of services, on all nodes.",
+                        "Service backends on all nodes.",
                         List.of("network", "service", "state"),
                         (now, series) -> eachService(
                                 now,
@@ -255,7 +255,7 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_service_connections",
                         "",
-                        "Connections that clients of this node have to services.",
+                        "Connections from this node's clients to services.",
                         List.of("network", "service"),
                         (now, series) -> eachService(
                                 now,
@@ -280,13 +280,13 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_key_epoch",
                         "",
-                        "The number of the newest key of encrypted networks; 0: there is none yet.",
+                        "The epoch of the newest key for encrypted networks, or 0 if there is no key yet.",
                         NONE,
                         (now, series) -> now.keys().map(KeysStatus::epoch).ifPresent(series::add)),
                 Meter.gauge(
                         "dunlin_key_age_seconds",
                         "seconds",
-                        "The age of the newest key, if all nodes turn keys as often as this one.",
+                        "The age of the newest key, assuming that all nodes use this node's key rotation interval.",
                         NONE,
                         (now, series) -> now.keys()
                                 .filter(keys -> keys.epoch() > 0)
@@ -294,7 +294,7 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_key_waits",
                         "",
-                        "Nodes that have not followed to the newest key yet.",
+                        "Nodes that have not switched to the newest key yet.",
                         NONE,
                         (now, series) -> now.keys()
                                 .ifPresent(keys -> series.add(keys.waitingFor().size()))));
@@ -307,7 +307,7 @@ final class NodeMeters {
         return Math.max(0, now.nowMillis() - made) / 1e3;
     }
 
-    /** Counts the items of each state, also where there are none. */
+    /** Adds the number of items in each state, including states with no items. */
     private static <S extends Enum<S>, T> void addAll(
             S[] states, List<T> items, Function<T, S> stateOf, Meter.Series series) {
         Map<S, Long> counts = items.stream().collect(groupingBy(stateOf, counting()));
@@ -316,7 +316,7 @@ final class NodeMeters {
         }
     }
 
-    /** As the commands show it. */
+    /** Returns the constant's name as the command line displays it. */
     private static String typed(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -8,42 +8,45 @@ import java.lang.management.MemoryUsage;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** What there is to say of the process and its JVM, mostly by the names that Prometheus' and Micrometer's own libraries use. Registries of Micrometer have binders for it. */
+/**
+ * Process and JVM metrics, mostly named as in the Prometheus and Micrometer client libraries. They are not bound to
+ * Micrometer, which has its own binders for them.
+ */
 final class ProcessMeters {
     private static final List<String> NONE = List.of();
 
-    /** What they are read from needs no preparation. */
+    /** A placeholder source. These metrics are read directly from the platform MXBeans. */
     static final Object SOURCE = new Object();
 
     static final List<Meter<Object>> ALL = List.of(
-            memory("used", "Memory of the JVM that is in use.", MemoryUsage::getUsed),
-            memory("committed", "Memory that the JVM has of the system.", MemoryUsage::getCommitted),
-            memory("max", "Memory that the JVM may have.", MemoryUsage::getMax),
+            memory("used", "JVM memory in use.", MemoryUsage::getUsed),
+            memory("committed", "Memory committed to the JVM by the operating system.", MemoryUsage::getCommitted),
+            memory("max", "The maximum memory that the JVM may use.", MemoryUsage::getMax),
             Meter.gauge(
                     "jvm_buffer_memory_used_bytes",
                     "bytes",
-                    "Memory outside the heap: packets and flows are there.",
+                    "Off-heap buffer memory, which holds packets and flows.",
                     List.of("id"),
                     (_, series) -> ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)
                             .forEach(pool -> series.add(pool.getMemoryUsed(), pool.getName()))),
             Meter.counter(
                     "jvm_gc_seconds",
                     "seconds",
-                    "Time that went into collecting garbage.",
+                    "Time spent in garbage collection.",
                     List.of("gc"),
                     (_, series) -> ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class)
                             .forEach(gc -> series.add(gc.getCollectionTime() / 1e3, gc.getName()))),
             Meter.gauge(
                     "jvm_threads_live_threads",
                     "threads",
-                    "Platform threads.",
+                    "Live platform threads.",
                     NONE,
                     (_, series) ->
                             series.add(ManagementFactory.getThreadMXBean().getThreadCount())),
             Meter.gauge(
                     "process_start_time_seconds",
                     "seconds",
-                    "When the process started, in seconds since 1970.",
+                    "The start time of the process, in seconds since the Unix epoch.",
                     NONE,
                     (_, series) ->
                             series.add(ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3)),
@@ -63,7 +66,7 @@ final class ProcessMeters {
                     "process_max_fds",
                     Meter.Kind.GAUGE,
                     "",
-                    "File descriptors that may be open.",
+                    "The maximum number of open file descriptors.",
                     UnixOperatingSystemMXBean::getMaxFileDescriptorCount));
 
     private ProcessMeters() {}
@@ -76,7 +79,7 @@ final class ProcessMeters {
         });
     }
 
-    /** @param bytes -1: there is no limit */
+    /** @param bytes the value, or -1 if it is undefined, in which case the series is omitted */
     private static void add(long bytes, String area, Meter.Series series) {
         if (bytes >= 0) {
             series.add(bytes, area);

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All that the meters of a node need, asked for once. What is known of single endpoints is counted here, so that a cluster of thousands costs one pass.
+ * A snapshot of everything that the node metrics need, taken once per scrape. Per-endpoint data is aggregated here, so
+ * that a cluster with thousands of endpoints needs only one pass.
  *
- * @param nowMillis since 1970
+ * @param nowMillis the time of the snapshot, in milliseconds since the epoch
  */
 record Reading(
         OverlayNode node,
@@ -27,11 +28,11 @@ record Reading(
         PoolsStatus pools,
         long nowMillis) {
     /**
-     * A network.
+     * The snapshot of one network.
      *
-     * @param here how many endpoints this node has in it
-     * @param elsewhere how many other nodes have
-     * @param byHand how many are known behind other VTEPs, without gossip
+     * @param here the number of endpoints on this node
+     * @param elsewhere the number of endpoints on other nodes
+     * @param byHand the number of statically configured endpoints behind other VTEPs
      */
     record Network(String name, int here, int elsewhere, int byHand, Traffic traffic, List<ServiceStatus> services) {
         static Network of(OverlayNetwork network) {

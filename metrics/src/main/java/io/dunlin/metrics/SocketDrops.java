@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * How many datagrams Linux dropped because a UDP socket was full: no packet's way through the node tells of them. The kernel counts them in the last column of
- * {@code /proc/net/udp}.
+ * Reads the number of datagrams that Linux dropped because a UDP socket's buffer was full. These never reach the data
+ * path, so the node's own counters miss them. The kernel reports them in the last column of {@code /proc/net/udp}.
  */
 final class SocketDrops {
     private static final Pattern BLANKS = Pattern.compile("\\s+");
@@ -21,7 +21,10 @@ final class SocketDrops {
 
     private SocketDrops() {}
 
-    /** The drops of all sockets at an address and port; empty where the system does not tell, or in another network namespace than the program's. */
+    /**
+     * Returns the total drops of all sockets bound to an address and port. Returns empty if the system does not report
+     * them, or the sockets are in another network namespace than the process.
+     */
     static OptionalLong of(IpAddress address, int port) {
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/net/" + (address.isIpv4() ? "udp" : "udp6")))) {
             return in(lines, address, port);
@@ -40,7 +43,10 @@ final class SocketDrops {
         return drops.getCount() == 0 ? OptionalLong.empty() : OptionalLong.of(drops.getSum());
     }
 
-    /** The kernel prints words of 32 bits in the processor's order, which is little-endian wherever Dunlin's sockets run. */
+    /**
+     * Formats an address as the kernel prints it: as 32-bit words in host byte order, which is little-endian on all
+     * supported platforms.
+     */
     private static String text(IpAddress address) {
         byte[] bytes = address.toInetAddress().getAddress();
         var text = new StringBuilder();

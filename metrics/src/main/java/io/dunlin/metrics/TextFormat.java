@@ -3,11 +3,11 @@ package io.dunlin.metrics;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** A format of text that scrapers read. */
+/** A text exposition format for metrics scrapers. */
 public enum TextFormat {
     /** OpenMetrics 1.0. */
     OPENMETRICS("application/openmetrics-text", "application/openmetrics-text; version=1.0.0; charset=utf-8"),
-    /** What Prometheus read before, and every scraper understands. */
+    /** The classic Prometheus text format 0.0.4, which every scraper supports. */
     PROMETHEUS("text/plain", "text/plain; version=0.0.4; charset=utf-8");
 
     private static final String ANY = "*/*";
@@ -20,15 +20,16 @@ public enum TextFormat {
         this.contentType = contentType;
     }
 
-    /** The value of HTTP's header Content-Type. */
+    /** Returns the value for the HTTP Content-Type header. */
     public String contentType() {
         return contentType;
     }
 
     /**
-     * Chooses the format that a client likes best; {@link #PROMETHEUS} unless it names OpenMetrics.
+     * Returns the format that a client prefers, which is {@link #PROMETHEUS} unless the client explicitly accepts
+     * OpenMetrics.
      *
-     * @param accept the value of HTTP's header Accept (RFC 9110 section 12.5.1); null: there was none
+     * @param accept the value of the HTTP Accept header (RFC 9110 section 12.5.1), or null if there was none
      */
     public static TextFormat accepted(@Nullable String accept) {
         if (accept == null) {

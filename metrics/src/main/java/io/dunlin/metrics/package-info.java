@@ -1,4 +1,4 @@
-/** What a node counts, for programs that watch it. {@code NodeMeters} has the one list of it. */
+/** A node's metrics for monitoring systems. {@code NodeMeters} defines all of them. */
 @NullMarked
 package io.dunlin.metrics;
 

@@ -63,6 +63,6 @@ class MetricsTextTest {
                 .hasMessage("age does not end with its unit seconds");
         assertThatThrownBy(() ->
                         new MetricsText(TextFormat.OPENMETRICS).begin(BYTES).add(1))
-                .hasMessage("sent_bytes has labels [network], and not 0");
+                .hasMessage("sent_bytes has labels [network], but the number of label values is 0");
     }
 }

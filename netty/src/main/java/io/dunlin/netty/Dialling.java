@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A channel's attempt to connect: it asks for the address, and has a time limit that includes that. For the channel's event loop. */
+/**
+ * A channel's connection attempt, including name resolution, which counts toward the connect timeout. Confined to the
+ * channel's event loop.
+ */
 final class Dialling {
     private final Channel channel;
     private final InetSocketAddress remote;
@@ -30,16 +33,16 @@ final class Dialling {
         this.promise = promise;
     }
 
-    /** As the program gave it. */
+    /** Returns the remote address as the application specified it. */
     InetSocketAddress remote() {
         return remote;
     }
 
     /**
-     * Finds the address.
+     * Starts the timeout and resolves the remote address.
      *
-     * @param found takes it
-     * @param failed takes the reason if nobody has the name, if time is over or if the program has cancelled the attempt
+     * @param found receives the resolved address
+     * @param failed receives the cause if the name is unknown, the attempt times out, or the application cancels it
      */
     void begin(SocketHost host, Consumer<InetSocketAddress> found, Consumer<Throwable> failed) {
         int millis = channel.config().getConnectTimeoutMillis();
@@ -75,7 +78,10 @@ final class Dialling {
         }
     }
 
-    /** Fails the attempt if it gets no answer and nobody has the address. The check may block, so it runs off the event loop. */
+    /**
+     * Schedules a check that fails the attempt if it is still pending and no endpoint has the address. The check may
+     * block, so it runs off the event loop.
+     */
     void watchNeighbor(SocketHost host, InetSocketAddress address, Consumer<Throwable> failed) {
         Promise<Boolean> assigned = channel.eventLoop().newPromise();
         assigned.addListener(_ -> {
@@ -98,7 +104,7 @@ final class Dialling {
                         TimeUnit.NANOSECONDS);
     }
 
-    /** Returns false if the program has cancelled the attempt. */
+    /** Completes the attempt. Returns false if the application has already cancelled it. */
     boolean succeed() {
         endTimeout();
         return promise.trySuccess();

@@ -14,13 +14,13 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A socket that has options and nothing else. Netty's configuration of a channel keeps them in the channel's {@link Socket}: on this one it does all that it does for NIO, and no socket of
- * the system is opened.
+ * A socket implementation that only stores options. Netty's channel configuration keeps options in the channel's
+ * {@link Socket}, so this class lets it work as it does for NIO without opening an operating system socket.
  */
 final class KeptOptions extends SocketImpl {
     private static final int BUFFER = 1 << 17;
 
-    /** By the numbers of {@link SocketOptions}. */
+    /** The option values, keyed by their {@link SocketOptions} constants. */
     private final Map<Integer, Object> values = new ConcurrentHashMap<>(Map.of(
             SocketOptions.TCP_NODELAY,
             false,
@@ -39,7 +39,7 @@ final class KeptOptions extends SocketImpl {
 
     private final Runnable changed;
 
-    /** @param changed runs whenever an option was set */
+    /** @param changed a callback that runs whenever an option is set */
     KeptOptions(Runnable changed) {
         this.changed = changed;
     }
@@ -48,7 +48,7 @@ final class KeptOptions extends SocketImpl {
         try {
             return new Socket(this) {};
         } catch (SocketException e) {
-            throw new IllegalStateException("declared, and thrown by no JDK", e);
+            throw new IllegalStateException("unexpected exception from the Socket constructor", e);
         }
     }
 
@@ -67,7 +67,7 @@ final class KeptOptions extends SocketImpl {
         return Objects.requireNonNull(values.get(option), "no such option");
     }
 
-    // ------------------------------------------------------------------ what a socket does besides
+    // ------------------------------------------------------------------ unused socket operations
 
     @Override
     protected void create(boolean isStream) {}

@@ -12,8 +12,8 @@ import java.nio.channels.WritableByteChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP connection as an event loop uses it: each call takes the lock of its host for as long as a copy takes, and never waits for the other side. What {@link #look} found out can be
- * asked without the lock.
+ * A non-blocking view of a TCP connection for an event loop. Each call holds the host's lock only while copying data,
+ * and never waits for the peer. The state cached by {@link #look} can be read without the lock.
  */
 final class LockedConnection implements WritableByteChannel {
     private static final int MOST_OFF_HEAP = 1 << 16;
@@ -23,8 +23,8 @@ final class LockedConnection implements WritableByteChannel {
     private final InetSocketAddress remote;
     private final ByteBufAllocator allocator;
 
-    // What the event loop knows. It writes these under the lock, so it reads them without, and others read them under
-    // the lock.
+    // The state cached by the event loop. The loop writes it under the lock and may read it without; other threads read
+    // it under the lock.
 
     private boolean isConnected;
     private boolean hasInput;
@@ -39,9 +39,9 @@ final class LockedConnection implements WritableByteChannel {
     }
 
     /**
-     * Takes a connection that was accepted.
+     * Wraps an accepted connection.
      *
-     * @param allocator lends heap buffers for what lies outside of the heap
+     * @param allocator provides temporary heap buffers for copying off-heap data
      */
     static LockedConnection of(SocketHost host, TcpConnection accepted, ByteBufAllocator allocator) {
         var remote = new InetSocketAddress(accepted.remoteAddress().toInetAddress(), accepted.remotePort());
@@ -49,10 +49,10 @@ final class LockedConnection implements WritableByteChannel {
     }
 
     /**
-     * Begins to connect.
+     * Starts connecting.
      *
-     * @param local null: any address and port
-     * @param news as of {@link #onNews}
+     * @param local the local address, or null for any address and port
+     * @param news the callback described at {@link #onNews}
      */
     static LockedConnection dial(
             SocketHost host,
@@ -71,12 +71,12 @@ final class LockedConnection implements WritableByteChannel {
         return new InetSocketAddress(tcp.localAddress().toInetAddress(), tcp.localPort());
     }
 
-    /** With the name that was dialled. */
+    /** Returns the remote address, including the host name used to connect. */
     InetSocketAddress remote() {
         return remote;
     }
 
-    /** Runs something, under the host's lock, whenever there is a reason to {@link #look}. */
+    /** Sets the callback that runs, under the host's lock, whenever the event loop should call {@link #look}. */
     void onNews(Runnable news) {
         change(() -> tcp.onChange(() -> {
             if (isNews()) {
@@ -85,7 +85,9 @@ final class LockedConnection implements WritableByteChannel {
         }));
     }
 
-    /** Whether the event loop would find what it does not know: it sleeps through the many segments that only acknowledge. */
+    /**
+     * Returns whether the state differs from the cached state. This keeps pure ACK segments from waking the event loop.
+     */
     private boolean isNews() {
         return !isConnected || !hasInput && isInputThere() || !hasRoom && isRoomThere() || host.isClosed();
     }
@@ -112,9 +114,12 @@ final class LockedConnection implements WritableByteChannel {
         });
     }
 
-    // ------------------------------------------------------------------ how it is
+    // ------------------------------------------------------------------ state
 
-    /** Finds out how the connection is now. Whoever calls it acts on all that it finds: nobody is told of that again. */
+    /**
+     * Refreshes the cached state. The caller must act on everything it finds, because the same change is not signaled
+     * again.
+     */
     void look() {
         change(() -> {
             isConnected = tcp.isConnected();
@@ -128,12 +133,12 @@ final class LockedConnection implements WritableByteChannel {
         return isConnected;
     }
 
-    /** Whether {@link #read} has something to say: data, the end or a failure. */
+    /** Returns whether {@link #read} has a result: data, end of stream or a failure. */
     boolean hasInput() {
         return hasInput;
     }
 
-    /** Whether {@link #write} is worth while: it takes much, or fails. */
+    /** Returns whether {@link #write} would accept a useful amount of data, or report a failure. */
     boolean hasRoom() {
         return hasRoom;
     }
@@ -147,9 +152,9 @@ final class LockedConnection implements WritableByteChannel {
     // ------------------------------------------------------------------ data
 
     /**
-     * Moves bytes that have arrived into a heap buffer, as many as it has room for.
+     * Reads as many received bytes as fit into a heap buffer.
      *
-     * @return how many; 0: none are there; -1: the other side has ended
+     * @return the number of bytes read, 0 if none are available, or -1 at end of stream
      */
     int read(ByteBuf into) throws IOException {
         int taken = host.withTcp(_ -> {
@@ -165,13 +170,13 @@ final class LockedConnection implements WritableByteChannel {
         return taken;
     }
 
-    /** Takes as many bytes as there is room for. */
+    /** Writes as many bytes as fit in the send buffer. */
     @Override
     public int write(ByteBuffer from) throws IOException {
         return (int) write(new ByteBuffer[] {from}, 1);
     }
 
-    /** Takes as many bytes of several buffers as there is room for, and sends them as if they were of one. */
+    /** Writes as many bytes of several buffers as fit in the send buffer, and transmits them together. */
     long write(ByteBuffer[] from, int count) throws IOException {
         long taken = host.withTcp(_ -> {
             long bytes = 0;
@@ -210,9 +215,9 @@ final class LockedConnection implements WritableByteChannel {
         }
     }
 
-    // ------------------------------------------------------------------ ends
+    // ------------------------------------------------------------------ shutdown
 
-    /** Says that nothing more comes from this side. */
+    /** Shuts down the output side of the connection. */
     void end() {
         change(tcp::end);
     }

@@ -8,23 +8,23 @@ import io.netty.channel.IoRegistration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A channel's place at an event loop of an {@link OverlayIoHandler}. Any thread. */
+/** A channel's registration with an event loop that runs an {@link OverlayIoHandler}. Thread-safe. */
 final class LoopPlace {
-    /** Null: it has none, not yet or no more. */
+    /** The current registration, or null if the channel is not registered. */
     private volatile @Nullable IoRegistration registration;
 
     private volatile @Nullable EventLoop loop;
 
-    /** Whether a loop has places for channels of the overlay. */
+    /** Returns whether the event loop supports overlay channels. */
     static boolean isIn(EventLoop loop) {
         return loop instanceof IoEventLoop events && events.isCompatible(OverlayIoHandle.class);
     }
 
     /**
-     * Takes a place.
+     * Registers the channel with an event loop.
      *
-     * @param promise is kept when the channel has it
-     * @param taken runs before that
+     * @param promise completed when the registration has succeeded or failed
+     * @param taken runs after a successful registration, before the promise is completed
      */
     void take(EventLoop loop, OverlayIoHandle handle, ChannelPromise promise, Runnable taken) {
         var place = ((IoEventLoop) loop).register(handle);
@@ -48,7 +48,7 @@ final class LoopPlace {
         }
     }
 
-    /** Has the channel look soon how its TCP is. Does not wait. */
+    /** Schedules a check of the channel's TCP state on its event loop. Does not block. */
     void look() {
         IoRegistration mine = registration;
         if (mine != null) {
@@ -56,7 +56,7 @@ final class LoopPlace {
         }
     }
 
-    /** Does something at the channel's event loop; here, if it has none. */
+    /** Runs an action on the channel's event loop, or on the calling thread if the channel has none. */
     void run(Runnable action) {
         EventLoop mine = loop;
         if (mine == null || mine.inEventLoop()) {
@@ -66,7 +66,7 @@ final class LoopPlace {
         }
     }
 
-    /** The host whose TCP the loop's channels use. */
+    /** Returns the host whose TCP stack the event loop's channels use. */
     SocketHost host() {
         return Objects.requireNonNull(registration, "not registered").attachment();
     }

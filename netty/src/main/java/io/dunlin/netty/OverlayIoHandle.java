@@ -4,9 +4,12 @@ import io.netty.channel.IoEvent;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoOps;
 
-/** What an {@link OverlayIoHandler} takes: a channel of this package. */
+/** The handle through which this package's channels register with an {@link OverlayIoHandler}. */
 interface OverlayIoHandle extends IoHandle {
-    /** Says that something about a channel's TCP has changed, or that the channel wants to look at it again. It does not say what. */
+    /**
+     * Signals that a channel should check its TCP state, because the state changed or the channel asked for it. The
+     * event carries no details.
+     */
     enum Change implements IoOps, IoEvent {
         ANY
     }

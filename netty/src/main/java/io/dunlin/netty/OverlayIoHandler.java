@@ -19,27 +19,30 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has an event loop carry channels on the overlay, those of one endpoint:
- *
+ * A Netty I/O handler that lets an event loop serve the overlay channels of one endpoint:
  * <pre>{@code
  * var group = new MultiThreadIoEventLoopGroup(OverlayIoHandler.newFactory(endpoint.socketHost()));
  * new Bootstrap().group(group).channel(OverlaySocketChannel.class).disableResolver() ...
  * new ServerBootstrap().group(group).channel(OverlayServerSocketChannel.class) ...
  * }</pre>
  *
- * <p>The loop sleeps until a channel's TCP has changed or a task is there. Closing the endpoint closes the channels, and leaves the group as it is.
+ * <p>The loop sleeps until a channel's TCP state changes or a task is submitted. Closing the endpoint closes the
+ * channels, but does not shut down the group.
  */
 public final class OverlayIoHandler implements IoHandler {
     private final SocketHost host;
     private final ThreadAwareExecutor loop;
 
-    /** For the loop alone, as {@link #round}. */
+    /** The registered channels. Confined to the event loop, as is {@link #round}. */
     private final Set<Registration> registrations = new HashSet<>();
 
-    /** Any thread adds, the loop takes out. */
+    /** The channels with a pending event. Any thread adds to the queue, and the event loop drains it. */
     private final Queue<Registration> changed = new ConcurrentLinkedQueue<>();
 
-    /** Written before {@code changed} is read, and read after that is written: one side sees the other. */
+    /**
+     * The event loop's thread. The loop writes it before reading {@code changed}, and other threads read it after
+     * adding to {@code changed}, so at least one side sees the other.
+     */
     private volatile @Nullable Thread thread;
 
     private long round;
@@ -49,7 +52,7 @@ public final class OverlayIoHandler implements IoHandler {
         this.loop = loop;
     }
 
-    /** Makes handlers for the event loops of a group, whose channels dial and listen at this host. */
+    /** Returns a handler factory for an event loop group whose channels connect and listen on the given host. */
     public static IoHandlerFactory newFactory(SocketHost host) {
         return loop -> new OverlayIoHandler(host, loop);
     }
@@ -62,7 +65,7 @@ public final class OverlayIoHandler implements IoHandler {
         Ticker clock = Ticker.systemTicker();
         if (context.canBlock() && changed.isEmpty()) {
             LockSupport.parkNanos(this, context.delayNanos(clock.initialNanoTime() + clock.nanoTime()));
-            var _ = Thread.interrupted(); // an interrupted thread would never sleep again
+            var _ = Thread.interrupted(); // clear the flag, or parking would always return immediately
         }
         if (!context.shouldReportActiveIoTime()) {
             return handleChanged();
@@ -73,7 +76,10 @@ public final class OverlayIoHandler implements IoHandler {
         return handled;
     }
 
-    /** Lets each channel that has changed look once. One that changes meanwhile comes after the loop's tasks. */
+    /**
+     * Delivers at most one event to each changed channel. A channel that changes again is handled after the loop has
+     * run its tasks.
+     */
     private int handleChanged() {
         round++;
         int handled = 0;
@@ -100,7 +106,7 @@ public final class OverlayIoHandler implements IoHandler {
     public IoRegistration register(IoHandle handle) {
         if (!(handle instanceof OverlayIoHandle ours)) {
             throw new IllegalArgumentException(
-                    "no channel of the overlay: " + handle.getClass().getName());
+                    "not an overlay channel: " + handle.getClass().getName());
         }
         var registration = new Registration(ours);
         registrations.add(registration);
@@ -118,7 +124,7 @@ public final class OverlayIoHandler implements IoHandler {
         List.copyOf(registrations).forEach(each -> each.handle.close());
     }
 
-    /** One channel at this loop. */
+    /** The registration of one channel with this event loop. */
     private final class Registration implements IoRegistration {
         private final OverlayIoHandle handle;
         private final AtomicBoolean isChanged = new AtomicBoolean();
@@ -129,7 +135,7 @@ public final class OverlayIoHandler implements IoHandler {
             this.handle = handle;
         }
 
-        /** Has the channel look at its TCP soon. Any thread may call it, and never waits. */
+        /** Schedules a check of the channel's TCP state. Thread-safe and non-blocking. */
         @Override
         public long submit(IoOps ops) {
             if (!isChanged.getAndSet(true)) {
@@ -140,7 +146,7 @@ public final class OverlayIoHandler implements IoHandler {
         }
 
         void deliver() {
-            isChanged.set(false); // what changes from here on is another event
+            isChanged.set(false); // later changes trigger a new event
             if (isValid()) {
                 handle.handle(this, OverlayIoHandle.Change.ANY);
             }

@@ -21,11 +21,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listens at an endpoint's TCP port, for the event loops of an {@link OverlayIoHandler}. It behaves as Netty's {@code NioServerSocketChannel} does. A port may be bound for all
- * addresses of the endpoint or for one.
+ * A server channel that listens on a TCP port of an endpoint, for event loops with an {@link OverlayIoHandler}. It
+ * behaves like Netty's {@code NioServerSocketChannel}. It can be bound to one of the endpoint's addresses or to all of
+ * them.
  */
 public final class OverlayServerSocketChannel extends AbstractServerChannel implements ServerSocketChannel {
-    /** At a host's TCP. */
+    /** A listener on a host's TCP stack. */
     private record Listening(SocketHost host, TcpListener tcp, InetSocketAddress address) {
         @Nullable
         TcpConnection accept() {
@@ -43,15 +44,15 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
     private final ServerSocketChannelConfig config;
     private final LoopPlace place = new LoopPlace();
 
-    /** Null: not bound yet. Written by the event loop. */
+    /** The listener, or null until the channel is bound. Written by the event loop. */
     private volatile @Nullable Listening listening;
 
     private volatile boolean isClosed;
 
-    /** For the event loop alone. */
+    /** Confined to the event loop. */
     private boolean isReadWanted;
 
-    /** Makes a channel that is to be bound. */
+    /** Creates an unbound channel. */
     public OverlayServerSocketChannel() {
         config = new DefaultServerSocketChannelConfig(this, new KeptOptions(() -> {}).asServerSocket()) {
             @Override
@@ -141,7 +142,7 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
         }
     }
 
-    /** What only the event loop calls. */
+    /** The operations that only the event loop calls. */
     private final class ServerUnsafe extends AbstractUnsafe implements OverlayIoHandle {
         @Override
         public void connect(SocketAddress remoteAddress, @Nullable SocketAddress localAddress, ChannelPromise promise) {

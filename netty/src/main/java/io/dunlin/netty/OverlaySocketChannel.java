@@ -34,12 +34,14 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP connection on the overlay, for the event loops of an {@link OverlayIoHandler}. It behaves as Netty's {@code NioSocketChannel} does.
+ * A TCP connection on the overlay, for event loops with an {@link OverlayIoHandler}. It behaves like Netty's
+ * {@code NioSocketChannel}.
  *
- * <p>An address that is not resolved is asked of the overlay's names, without holding up the event loop. So give the bootstrap {@code disableResolver()}: it would ask the host's names
- * first.
+ * <p>Unresolved addresses are resolved through the overlay's DNS without blocking the event loop. Call
+ * {@code disableResolver()} on the bootstrap, which would otherwise try the host's resolver first.
  *
- * <p>The options {@code SO_SNDBUF}, {@code SO_RCVBUF}, {@code IP_TOS} and {@code SO_REUSEADDR} are kept and have no effect.
+ * <p>The options {@code SO_SNDBUF}, {@code SO_RCVBUF}, {@code IP_TOS} and {@code SO_REUSEADDR} are stored but have no
+ * effect.
  */
 public final class OverlaySocketChannel extends AbstractChannel implements SocketChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false, 16);
@@ -49,7 +51,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
     private final SocketChannelConfig config;
     private final LoopPlace place = new LoopPlace();
 
-    /** Null: it has not begun to connect. Written by the event loop. */
+    /** The connection, or null until connecting starts. Written by the event loop. */
     private volatile @Nullable LockedConnection connection;
 
     private volatile boolean isConnected;
@@ -57,7 +59,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
     private volatile boolean isInputShutdown;
     private volatile boolean isOutputShutdown;
 
-    // ------------------------------------------------------------------ for the event loop alone
+    // ------------------------------------------------------------------ confined to the event loop
 
     private @Nullable Dialling dialling;
     private @Nullable InetSocketAddress bound;
@@ -65,7 +67,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
     private boolean isEndTold;
     private boolean isFlushPending;
 
-    /** Makes a channel that is to connect. */
+    /** Creates an unconnected channel. */
     public OverlaySocketChannel() {
         this(null);
     }
@@ -78,10 +80,11 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
                 place.run(() -> isReadWanted = false);
             }
         };
-        config.setAllocator(new PreferHeapByteBufAllocator(config.getAllocator())); // TCP copies from and to the heap
+        // the TCP stack copies to and from heap arrays
+        config.setAllocator(new PreferHeapByteBufAllocator(config.getAllocator()));
     }
 
-    /** Takes a connection that was accepted. */
+    /** Wraps an accepted connection. */
     OverlaySocketChannel(OverlayServerSocketChannel parent, SocketHost host, TcpConnection accepted) {
         this(parent);
         connection = LockedConnection.of(host, accepted, config.getAllocator());
@@ -96,7 +99,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         }
     }
 
-    // ------------------------------------------------------------------ what it is
+    // ------------------------------------------------------------------ state
 
     @Override
     public ChannelMetadata metadata() {
@@ -160,7 +163,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         return isInputShutdown() && isOutputShutdown();
     }
 
-    // ------------------------------------------------------------------ its event loop
+    // ------------------------------------------------------------------ registration
 
     @Override
     protected AbstractUnsafe newUnsafe() {
@@ -182,7 +185,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
             LockedConnection mine = connection;
             if (mine != null) {
                 mine.onNews(place::look);
-                place.look(); // something may have come before
+                place.look(); // data may have arrived before the registration
             }
         });
     }
@@ -212,7 +215,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         }
     }
 
-    /** Whether a read has something to say: data, the end or a failure. */
+    /** Returns whether a read has a result: data, end of stream or a failure. */
     private boolean hasInput(LockedConnection mine) {
         return isInputShutdown ? config.isAllowHalfClosure() && !isEndTold : mine.hasInput();
     }
@@ -231,22 +234,23 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
     @Override
     protected void doWrite(ChannelOutboundBuffer in) throws IOException {
         LockedConnection mine = Objects.requireNonNull(connection, "not connected");
-        boolean hasRoom = !isFlushPending || mine.hasRoom(); // else news comes when there is enough
+        // otherwise an event arrives once the connection is writable
+        boolean hasRoom = !isFlushPending || mine.hasRoom();
         for (int turns = config.getWriteSpinCount(); turns > 0 && hasRoom && !in.isEmpty(); turns--) {
             hasRoom = in.current() instanceof FileRegion region ? write(mine, region, in) : writeBuffers(mine, in);
         }
         isFlushPending = !in.isEmpty();
         if (isFlushPending && hasRoom) {
-            place.look(); // others have their turn first
+            place.look(); // yield to the other channels first
         }
     }
 
-    /** Returns whether more is worth while now. */
+    /** Writes pending buffers and returns whether the connection can take more now. */
     private static boolean writeBuffers(LockedConnection mine, ChannelOutboundBuffer in) throws IOException {
         ByteBuffer[] buffers = in.nioBuffers(MOST_BUFFERS, MOST_BYTES);
         long bytes = in.nioBufferSize();
         long written = bytes == 0 ? 0 : mine.write(buffers, in.nioBufferCount());
-        in.removeBytes(written); // and what is empty
+        in.removeBytes(written); // also removes empty buffers
         return bytes == 0 || mine.hasRoom();
     }
 
@@ -261,7 +265,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         return left == 0 || mine.hasRoom();
     }
 
-    // ------------------------------------------------------------------ ends
+    // ------------------------------------------------------------------ shutdown
 
     @Override
     protected void doShutdownOutput() {
@@ -293,7 +297,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         place.run(() -> {
             isInputShutdown = true;
             promise.setSuccess();
-            place.look(); // who waits for data hears that none comes
+            place.look(); // signal end of stream to a pending read
         });
         return promise;
     }
@@ -333,7 +337,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         }
     }
 
-    /** What only the event loop calls. */
+    /** The operations that only the event loop calls. */
     private final class SocketUnsafe extends AbstractUnsafe implements OverlayIoHandle {
         @Override
         public void connect(SocketAddress remoteAddress, @Nullable SocketAddress localAddress, ChannelPromise promise) {
@@ -359,10 +363,10 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
             attempt.begin(place.host(), remote -> begin(attempt, remote, local), this::giveUp);
         }
 
-        /** The name has an address. */
+        /** Starts connecting once the remote address is resolved. */
         private void begin(Dialling attempt, InetSocketAddress remote, @Nullable InetSocketAddress local) {
             if (dialling != attempt) {
-                return; // closed meanwhile
+                return; // closed during name resolution
             }
             try {
                 connection = LockedConnection.dial(place.host(), remote, local, config.getAllocator(), place::look);
@@ -382,7 +386,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
             }
         }
 
-        /** Moves a close that lingers off the event loop. */
+        /** Moves a blocking close (positive SO_LINGER) off the event loop. */
         @Override
         protected @Nullable Executor prepareToClose() {
             return isActive() && config.getSoLinger() > 0 ? Thread::startVirtualThread : null;
@@ -429,12 +433,15 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
                 boolean isAwaited = attempt.succeed();
                 pipeline().fireChannelActive();
                 if (!isAwaited) {
-                    close(); // cancelled in the last moment
+                    close(); // the attempt was cancelled just before it completed
                 }
             }
         }
 
-        /** Hands on what has arrived, as much in one go as the channel's allocator of such buffers wants. */
+        /**
+         * Passes received data to the pipeline, for as long as the channel's receive buffer allocator wants to
+         * continue.
+         */
         private void read(LockedConnection mine) {
             ChannelPipeline pipeline = pipeline();
             var sizes = recvBufAllocHandle();
@@ -448,7 +455,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
                     pipeline.fireChannelRead(next);
                     next = sizes.continueReading() && isActive() ? receive(mine) : null;
                 }
-            } catch (Throwable e) { // also one of the allocator: it must not end the event loop
+            } catch (Throwable e) { // includes allocator errors, which must not terminate the event loop
                 failure = e;
             }
             boolean isOver = failure != null || sizes.lastBytesRead() < 0;
@@ -456,7 +463,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
                 isReadWanted = false;
             }
             sizes.readComplete();
-            pipeline.fireChannelReadComplete(); // which may want the next read
+            pipeline.fireChannelReadComplete(); // a handler may request the next read here
             if (failure != null) {
                 pipeline.fireExceptionCaught(failure);
                 close();
@@ -465,7 +472,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
             }
         }
 
-        /** Returns null if nothing is there. */
+        /** Reads into a new buffer, or returns null if no data is available. */
         private @Nullable ByteBuf receive(LockedConnection mine) throws IOException {
             var sizes = recvBufAllocHandle();
             ByteBuf buffer = config.getAllocator().heapBuffer(sizes.guess());
@@ -482,7 +489,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
             return taken > 0 ? buffer : null;
         }
 
-        /** The other side has ended. */
+        /** Handles the end of the input stream. */
         private void endInput(ChannelPipeline pipeline) {
             if (isInputShutdown) {
                 isEndTold = true;

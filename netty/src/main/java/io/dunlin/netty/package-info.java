@@ -1,9 +1,10 @@
 /**
- * A transport of Netty for TCP on the overlay. {@link io.dunlin.netty.OverlayIoHandler} is to be used as {@code NioIoHandler} is, and the two channels as {@code NioSocketChannel} and
- * {@code NioServerSocketChannel}.
+ * A Netty transport for TCP on the overlay. Use {@link io.dunlin.netty.OverlayIoHandler} in place of
+ * {@code NioIoHandler}, and the two channels in place of {@code NioSocketChannel} and {@code NioServerSocketChannel}.
  *
- * <p>A change that a {@link io.dunlin.tcp.TcpConnection} tells of becomes an {@link io.netty.channel.IoEvent} for the channel's event loop, which then looks what has changed. Any
- * number of changes before that are one event.
+ * <p>A state change of a {@link io.dunlin.tcp.TcpConnection} becomes an {@link io.netty.channel.IoEvent} on the
+ * channel's event loop, which then inspects the connection. Changes that occur before the event is handled are
+ * coalesced into it.
  */
 @NullMarked
 package io.dunlin.netty;

@@ -6,28 +6,33 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map from (scope, 128-bit address) to a value, for tables of a million entries that one thread reads for each packet
- * while another changes an entry now and then. A scope is a VNI, or 0.
+ * An immutable map from (scope, 128-bit address) to a value. It is designed for tables of a million entries that one
+ * thread reads for every packet while another occasionally updates them. A scope is a VNI, or 0.
  *
- * <p>It is an extendible hash of neighbourhoods. 64 addresses that differ in their last six bits alone share a slot: a bitmap says which of
- * them are there, and their values lie side by side. Pools hand out one address after the other, so a million of them are 16,000 slots,
- * which stay in the processor's caches; addresses scattered over a /64 take a slot each, some 100 bytes. The upper bits of a
- * neighbourhood's hash choose one of 2^depth directory entries, each of which names a page of up to {@value #SLOTS} slots, probed
- * linearly. A change copies the pages it touches and the directory, not the map: at a million entries some 30 KB.
+ * <p>The map is an extendible hash table of address blocks. The 64 addresses that differ only in their low six bits
+ * form a block and share a slot: a bitmap records which are present, and their values are stored contiguously. Address
+ * pools allocate sequentially, so a million addresses occupy 16,000 slots, which stay in the CPU caches. Addresses
+ * scattered over a /64 need one slot each, about 100 bytes. The high bits of a block's hash select one of 2^depth
+ * directory entries, each pointing to a page of up to {@value #SLOTS} slots with linear probing. An update copies only
+ * the directory and the pages it touches: about 30 KB at a million entries.
  *
- * <p>Rejected: a slot for each address, which had to come from memory for almost each of a million (16 to 20 times the time of ten; {@code
- * ForwardingTableBenchmark}); a flat table, of which each change copies all; a trie, which costs a lookup three to five dependent loads.
+ * <p>Rejected alternatives: one slot per address misses the cache on almost every lookup at a million entries (16 to 20
+ * times slower than with ten entries; see {@code ForwardingTableBenchmark}); a flat table must be copied in full on
+ * every update; a trie needs three to five dependent loads per lookup.
  *
- * <p>Reading is safe from any thread once the map was safely published. Changes are made in an {@link Edit}, by one thread.
+ * <p>Any thread may read a safely published map. Updates are made by a single thread through an {@link Edit}.
  */
 public final class AddressMap<V> {
     private static final int SLOTS = 256;
-    /** Beyond that a page grows instead of being split: what keeps chosen collisions from growing the directory without end. */
+    /**
+     * At this depth a page grows instead of splitting, so that crafted hash collisions cannot grow the directory
+     * without bound.
+     */
     private static final int MAX_DEPTH = 20;
 
-    private static final int NEIGHBOUR_BITS = 6; // as a bitmap of 64 bits tells apart
+    private static final int NEIGHBOUR_BITS = 6; // a 64-bit bitmap covers 2^6 addresses
 
-    /** The scope, and above it where the slot's values begin. */
+    /** Index of the key word that holds the scope (low half) and the index of the slot's first value (high half). */
     private static final int SCOPE = 0;
 
     private static final int HIGH = 1;
@@ -47,34 +52,34 @@ public final class AddressMap<V> {
         this.size = size;
     }
 
-    @SuppressWarnings("unchecked") // it holds no value of any type
+    @SuppressWarnings("unchecked") // the empty map holds no values
     public static <V> AddressMap<V> empty() {
         return (AddressMap<V>) EMPTY;
     }
 
-    /** Addresses that have a value. */
+    /** Returns the number of entries. */
     public int size() {
         return size;
     }
 
-    /** The address's value; null if it has none. */
-    @SuppressWarnings("unchecked") // an Edit<V> put it there
+    /** Returns the value for the address, or null if there is none. */
+    @SuppressWarnings("unchecked") // values are only stored through an Edit<V>
     public @Nullable V get(int scope, long high, long low) {
         long hash = hash(scope, high, low >>> NEIGHBOUR_BITS);
         return (V) directory[directoryIndex(hash, depth)].get(scope, high, low, hash);
     }
 
-    /** Begins a change, of which this map will know nothing. */
+    /** Starts an edit. This map is not affected by it. */
     public Edit<V> edit() {
         return new Edit<>(this);
     }
 
-    /** Each value once, in no order. */
-    @SuppressWarnings("unchecked") // an Edit<V> put it there
+    /** Passes each value to the action once, in no particular order. */
+    @SuppressWarnings("unchecked") // values are only stored through an Edit<V>
     public void forEach(Consumer<? super V> action) {
         Page last = null;
         for (Page page : directory) {
-            // The entries that share a page are neighbours, as they share their upper bits.
+            // Directory entries that share a page are adjacent, because they have the same high bits.
             if (page != last) {
                 for (int i = 0; i < page.count; i++) {
                     action.accept((V) Objects.requireNonNull(page.values[i]));
@@ -85,7 +90,7 @@ public final class AddressMap<V> {
     }
 
     private static int directoryIndex(long hash, int depth) {
-        return (int) (hash >>> 1 >>> (63 - depth)); // in two steps, as a shift by 64 would be none
+        return (int) (hash >>> 1 >>> (63 - depth)); // two shifts, because Java treats a shift by 64 as a shift by 0
     }
 
     private static long hash(int scope, long high, long neighbourhood) {
@@ -96,14 +101,17 @@ public final class AddressMap<V> {
         return hash ^ hash >>> 29;
     }
 
-    /** Slots of neighbourhoods, and their values side by side. Written only by the edit that owns it, before that is committed. */
+    /**
+     * The slots of address blocks and their values. A page is modified only by the edit that owns it, before that edit
+     * is committed.
+     */
     private static final class Page {
         private final int depth;
         private final Object owner;
         private final long[] keys;
         private int usedSlots;
 
-        /** Of one slot after the other, in the order of their {@link #first}; in a slot in the order of addresses. */
+        /** The values, grouped by slot in the order of {@link #first}, and sorted by address within a slot. */
         private @Nullable Object[] values;
 
         private int count;
@@ -124,7 +132,7 @@ public final class AddressMap<V> {
             this.count = page.count;
         }
 
-        @SuppressWarnings("ReferenceEquality") // an owner is an identity
+        @SuppressWarnings("ReferenceEquality") // owners are compared by identity
         Page ownedBy(Object edit) {
             return owner == edit ? this : new Page(this, edit);
         }
@@ -147,7 +155,10 @@ public final class AddressMap<V> {
             return (present & bit(low)) == 0 ? null : values[first(slot) + before(present, low)];
         }
 
-        /** The slot of the address's neighbourhood; where that is absent, the complement of the slot it would take. */
+        /**
+         * Returns the slot of the address's block or, if the block is absent, the bitwise complement of the slot it
+         * would occupy.
+         */
         int find(int scope, long high, long low, long hash) {
             long neighbourhood = low >>> NEIGHBOUR_BITS;
             int mask = slots() - 1;
@@ -162,7 +173,7 @@ public final class AddressMap<V> {
             return ~slot;
         }
 
-        /** Takes a free slot for a neighbourhood without addresses yet, which {@link #put} is to follow. */
+        /** Claims a free slot for an empty block. The caller must call {@link #put} next. */
         void insert(int free, int scope, long high, long low) {
             int key = free * WIDTH;
             keys[key + SCOPE] = (long) count << Integer.SIZE | Integer.toUnsignedLong(scope);
@@ -172,9 +183,9 @@ public final class AddressMap<V> {
         }
 
         /**
-         * Puts a value into a neighbourhood's slot.
+         * Stores a value in a block's slot.
          *
-         * @return whether the address was not there
+         * @return whether the address is new
          */
         boolean put(int slot, long low, Object value) {
             long present = keys[slot * WIDTH + PRESENT];
@@ -193,7 +204,7 @@ public final class AddressMap<V> {
             return added;
         }
 
-        /** Removes an address that is there. */
+        /** Removes an address, which must be present. */
         void remove(int slot, long low) {
             long present = keys[slot * WIDTH + PRESENT];
             int index = first(slot) + before(present, low);
@@ -207,7 +218,7 @@ public final class AddressMap<V> {
             }
         }
 
-        /** All values that lie behind the slot's own moved by one. */
+        /** Adjusts the first-value index of every slot whose values are stored after those of the given slot. */
         private void moveFirst(int slot, int by) {
             long first = first(slot);
             for (int key = 0; key < keys.length; key += WIDTH) {
@@ -217,7 +228,7 @@ public final class AddressMap<V> {
             }
         }
 
-        /** Frees a slot without values, and moves up what was probed past it, so that no tombstones are needed. */
+        /** Frees an empty slot using backward-shift deletion, so that no tombstones are needed. */
         private void free(int slot) {
             int mask = slots() - 1;
             int hole = slot;
@@ -233,7 +244,7 @@ public final class AddressMap<V> {
             usedSlots--;
         }
 
-        /** Puts the neighbourhood of a slot into a page that has none of it. */
+        /** Copies a slot's block into a page that does not contain it yet. */
         void copyInto(Page target, int slot) {
             int mask = target.slots() - 1;
             int free = (int) hashOf(slot) & mask;
@@ -261,22 +272,22 @@ public final class AddressMap<V> {
             return hash((int) keys[key + SCOPE], keys[key + HIGH], keys[key + LOW]);
         }
 
-        /** Where the slot's values begin. */
+        /** Returns the index of the slot's first value. */
         private int first(int slot) {
             return (int) (keys[slot * WIDTH + SCOPE] >>> Integer.SIZE);
         }
 
         private static long bit(long low) {
-            return 1L << low; // by its last six bits
+            return 1L << low; // the shift uses only the low six bits
         }
 
-        /** How many of a neighbourhood's addresses are lower. */
+        /** Returns the number of lower addresses present in the block. */
         private static int before(long present, long low) {
             return Long.bitCount(present & bit(low) - 1);
         }
     }
 
-    /** Changes to a map, which becomes a new one. Not thread-safe; of no use after {@link #commit}. */
+    /** A set of changes that produces a new map. Not thread-safe, and unusable after {@link #commit}. */
     public static final class Edit<V> {
         private Page[] directory;
         private int depth;
@@ -289,8 +300,8 @@ public final class AddressMap<V> {
             this.size = map.size;
         }
 
-        /** The address's value as it stands now; null if it has none. */
-        @SuppressWarnings("unchecked") // put() below is the only writer
+        /** Returns the value for the address, including uncommitted changes, or null if there is none. */
+        @SuppressWarnings("unchecked") // values are only stored by put()
         public @Nullable V get(int scope, long high, long low) {
             long hash = hash(scope, high, low >>> NEIGHBOUR_BITS);
             return (V) directory[directoryIndex(hash, depth)].get(scope, high, low, hash);
@@ -313,7 +324,7 @@ public final class AddressMap<V> {
             }
         }
 
-        /** Harmless if the address has no value. */
+        /** Removes the address. Does nothing if it is absent. */
         public void remove(int scope, long high, long low) {
             long hash = hash(scope, high, low >>> NEIGHBOUR_BITS);
             int index = directoryIndex(hash, depth);
@@ -324,10 +335,10 @@ public final class AddressMap<V> {
             }
         }
 
-        /** The changed map. */
+        /** Returns a new map with the changes applied. */
         public AddressMap<V> commit() {
-            // From here on pages and directory belong to the map; a page's owner is this edit, which nobody can use
-            // again.
+            // The new map takes over the pages and the directory. The pages stay immutable because their owner, this
+            // edit, cannot be used again.
             var map = new AddressMap<V>(directory, depth, size);
             directory = new Page[0];
             return map;
@@ -373,7 +384,10 @@ public final class AddressMap<V> {
             replace(directoryIndex(hash, depth), page, zero, one);
         }
 
-        /** Lets the lower half of the directory entries that name {@code page} name {@code zero}, the upper half {@code one}. */
+        /**
+         * Points the lower half of the directory entries for {@code page} to {@code zero}, and the upper half to
+         * {@code one}.
+         */
         private void replace(int index, Page page, Page zero, Page one) {
             if (!ownsDirectory) {
                 directory = directory.clone();

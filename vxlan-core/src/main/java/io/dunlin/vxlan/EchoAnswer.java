@@ -8,16 +8,20 @@ import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 
-/** Turns an echo request to an address the node itself answers for into its reply, in place (RFC 792, RFC 4443 section 4). */
+/**
+ * Rewrites an ICMP echo request for one of the node's own addresses into an echo reply, in place (RFC 792, RFC 4443
+ * section 4).
+ */
 public final class EchoAnswer {
     private static final int TTL = 64;
 
     private EchoAnswer() {}
 
     /**
-     * To be called for packets that passed {@link IpCheck}.
+     * Rewrites an echo request into its reply. The packet must have passed {@link IpCheck}.
      *
-     * @return whether the packet is a reply now, to be sent where it came from; false if it was no whole and right echo request
+     * @return true if the packet has become a reply, to be sent back to its source; false if it was not a valid,
+     *     unfragmented echo request
      */
     public static boolean answer(PacketBatch batch, int index) {
         return IpHeader.version(batch.memory(), batch.start(index)) == 4
@@ -47,7 +51,7 @@ public final class EchoAnswer {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         int icmp = batch.transport(index);
-        boolean whole = icmp == ip + Ipv6Header.LENGTH; // no extension headers, so no fragment
+        boolean whole = icmp == ip + Ipv6Header.LENGTH; // without extension headers it cannot be a fragment
         if (batch.protocol(index) != IpProtocol.ICMPV6
                 || !whole
                 || IcmpHeader.type(memory, icmp) != IcmpHeader.V6_ECHO_REQUEST

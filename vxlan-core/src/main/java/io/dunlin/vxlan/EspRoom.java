@@ -3,9 +3,9 @@ package io.dunlin.vxlan;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * What ESP in transport mode (RFC 4303) with AES-GCM (RFC 4106) puts around a VXLAN packet: ESP header with IV and a UDP header before it;
- * padding to a multiple of four, a trailer and the integrity check value behind it. Sealing itself is another module's: this is where
- * room is left for it.
+ * The overhead that ESP in transport mode (RFC 4303) with AES-GCM (RFC 4106) adds to a VXLAN packet. The ESP header
+ * with its IV and a UDP header precede the packet; padding to a multiple of four bytes, the trailer and the integrity
+ * check value follow it. This module only reserves the space: encryption is implemented in another module.
  */
 public final class EspRoom {
     private static final int HEADER = 16;
@@ -13,20 +13,20 @@ public final class EspRoom {
     private static final int ALIGNMENT = 4;
     private static final int CHECK_VALUE = 16;
 
-    /** Bytes before the VXLAN header. */
+    /** The number of bytes added before the VXLAN header. */
     public static final int BEFORE = HEADER + UdpHeader.LENGTH;
-    /** The most there are behind the packet. */
+    /** The maximum number of bytes added after the packet. */
     public static final int MOST_BEHIND = ALIGNMENT - 1 + TRAILER + CHECK_VALUE;
 
     private EspRoom() {}
 
-    /** Bytes of the datagram that a VXLAN packet of {@code bytes} becomes. */
+    /** Returns the size in bytes of the datagram that results from encrypting a VXLAN packet of {@code bytes} bytes. */
     public static int sealed(int bytes) {
         int text = UdpHeader.LENGTH + bytes + TRAILER;
         return HEADER + text + (-text & ALIGNMENT - 1) + CHECK_VALUE;
     }
 
-    /** The largest VXLAN packet that becomes a datagram of {@code bytes} at most. */
+    /** Returns the size of the largest VXLAN packet that fits in a datagram of {@code bytes} bytes after encryption. */
     static int largest(int bytes) {
         int text = bytes - HEADER - CHECK_VALUE & -ALIGNMENT;
         return text - TRAILER - UdpHeader.LENGTH;

@@ -9,20 +9,21 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * The {@linkplain PacketBatch#flow hash of a flow}, which chooses its source port on the underlay. It is the same for both directions.
+ * Computes the {@linkplain PacketBatch#flow flow hash}, which selects a flow's source port on the underlay. The hash is
+ * symmetric: both directions of a flow have the same value.
  *
- * <p>The port that a flow's answers come from chooses its worker. With one hash for both directions, each worker sends from its own share of the ports, and so needs fewer
- * messages for a batch (docs/adr/0026).
+ * <p>The source port of a flow's replies determines its worker. With a symmetric hash, each worker sends from its own
+ * subset of the ports and therefore needs fewer messages per batch (docs/adr/0026).
  */
 public final class FlowHash {
-    /** Stands for the ports of a packet that has none, or of which they must not count. */
+    /** The port value for a packet that has no ports, or whose ports must not affect the hash. */
     static final int NO_PORTS = 0;
 
     private FlowHash() {}
 
     /**
-     * Hashes a packet anew that passed {@link IpCheck} and has got other addresses or ports since. Only whole packets of TCP and UDP change their hash: all fragments of a packet keep
-     * the one they share.
+     * Recomputes the hash of a packet that passed {@link IpCheck} and whose addresses or ports have since been
+     * rewritten. Only unfragmented TCP and UDP packets are rehashed: all fragments of a packet keep their shared hash.
      */
     public static void renew(PacketBatch batch, int index) {
         Memory memory = batch.memory();
@@ -48,17 +49,17 @@ public final class FlowHash {
         return protocol == IpProtocol.TCP || protocol == IpProtocol.UDP;
     }
 
-    /** Returns an IPv4 address as {@link #of} takes it. */
+    /** Converts an IPv4 address to the form that {@link #of} expects. */
     static long address(int ipv4) {
         return Integer.toUnsignedLong(ipv4) << Short.SIZE;
     }
 
-    /** Returns an IPv6 address as {@link #of} takes it. */
+    /** Converts an IPv6 address to the form that {@link #of} expects. */
     static long address(long high, long low) {
         return mix(high, low);
     }
 
-    /** @param ports the source port in the upper half, the destination port in the lower */
+    /** @param ports the source port in the high 16 bits and the destination port in the low 16 bits */
     static int of(long source, long destination, int ports, int protocol) {
         long sum = mix(source ^ ports >>> Short.SIZE, protocol) + mix(destination ^ ports & 0xffff, protocol);
         return (int) (sum ^ sum >>> 32);

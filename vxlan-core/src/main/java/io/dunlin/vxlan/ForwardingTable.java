@@ -6,11 +6,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows of its networks: (VNI, inner address) → {@link Route}. An immutable snapshot: a change makes a new one, which the
- * data path picks up at its next batch. Lookups allocate nothing and take about the same time at ten and at a million entries; a change
- * costs some tens of microseconds at a million (see {@link AddressMap}).
+ * A node's forwarding table, which maps (VNI, inner address) to a {@link Route}. The table is an immutable snapshot: an
+ * update creates a new one, which the data path picks up with its next batch. Lookups do not allocate, and take about
+ * the same time with ten entries as with a million. An update takes tens of microseconds at a million entries (see
+ * {@link AddressMap}).
  *
- * <p>It also knows which VTEPs take part in which network: those that some address of the network is routed to. Nobody else is heard.
+ * <p>The table also tracks the VTEPs of each network: a VTEP is a member if at least one address of the network is
+ * routed to it. Packets from other VTEPs are dropped.
  */
 public final class ForwardingTable {
     private static final ForwardingTable EMPTY =
@@ -27,13 +29,13 @@ public final class ForwardingTable {
     }
 
     /**
-     * A network as the data path sees it.
+     * The properties of a network that the data path needs.
      *
-     * @param vni its identifier
-     * @param mtu the largest inner IP packet, in bytes
-     * @param isEncrypted whether its packets leave sealed only, and arrive sealed only
-     * @param gatewayIpv4 the gateway address; null without an IPv4 subnet
-     * @param gatewayIpv6 the gateway address; null without an IPv6 subnet
+     * @param vni the VXLAN network identifier
+     * @param mtu the maximum size of an inner IP packet, in bytes
+     * @param isEncrypted whether all packets sent and accepted must be encrypted
+     * @param gatewayIpv4 the IPv4 gateway address, or null if the network has no IPv4 subnet
+     * @param gatewayIpv6 the IPv6 gateway address, or null if the network has no IPv6 subnet
      */
     public record Network(
             Vni vni,
@@ -43,10 +45,10 @@ public final class ForwardingTable {
             @Nullable IpAddress gatewayIpv6) {}
 
     /**
-     * A VTEP that takes part in a network.
+     * A VTEP that is a member of a network.
      *
-     * @param shared what its routes are where endpoints have no MAC of their own: one object, as it need not be more
-     * @param routes how many lead to it
+     * @param shared the route instance shared by all of the VTEP's endpoints that have no explicit MAC address
+     * @param routes the number of routes that point to the VTEP
      */
     private record Vtep(Route.Remote shared, int routes) {}
 
@@ -54,40 +56,43 @@ public final class ForwardingTable {
         return EMPTY;
     }
 
-    /** The network with that VNI; null if there is none on this node. */
+    /** Returns the network with the given VNI, or null if this node does not have it. */
     public @Nullable Network network(int vni) {
         return networks.get(vni, 0, 0);
     }
 
-    /** The route to an address of a network, given as {@link IpAddress#high} and {@link IpAddress#low}; null if there is none. */
+    /**
+     * Returns the route to an address in a network, or null if there is none. The address is given as
+     * {@link IpAddress#high} and {@link IpAddress#low}.
+     */
     public @Nullable Route route(int vni, long high, long low) {
         return routes.get(vni, high, low);
     }
 
-    /** Whether the VTEP with that underlay address takes part in the network. */
+    /** Returns whether the VTEP with the given underlay address is a member of the network. */
     public boolean isVtep(int vni, long high, long low) {
         return vteps.get(vni, high, low) != null;
     }
 
-    /** The way to a VTEP that takes part in the network, whatever its endpoints; null if it does not. */
+    /** Returns the endpoint-independent route to a VTEP, or null if the VTEP is not a member of the network. */
     public Route.@Nullable Remote vtep(int vni, long high, long low) {
         Vtep found = vteps.get(vni, high, low);
         return found == null ? null : found.shared();
     }
 
-    /** Addresses of all networks that have a route. */
+    /** Returns the number of routes in all networks. */
     public int size() {
         return routes.size();
     }
 
-    /** A table with changes applied to this one, as one step. */
+    /** Returns a new table with the changes applied atomically. */
     public ForwardingTable with(Consumer<Edit> changes) {
         var edit = new Edit();
         changes.accept(edit);
         return edit.commit();
     }
 
-    /** Changes to a table. Not thread-safe; of use only inside {@link #with}. */
+    /** A set of changes to a table. Not thread-safe, and valid only during the call to {@link #with}. */
     public final class Edit {
         private final AddressMap.Edit<Network> networkEdit = networks.edit();
         private final AddressMap.Edit<Route> routeEdit = routes.edit();
@@ -99,7 +104,7 @@ public final class ForwardingTable {
             networkEdit.put(network.vni().value(), 0, 0, network);
         }
 
-        /** Removes the network; its routes are to be removed by who put them. */
+        /** Removes the network. The caller is responsible for removing its routes. */
         public void removeNetwork(Vni vni) {
             networkEdit.remove(vni.value(), 0, 0);
         }
@@ -121,7 +126,10 @@ public final class ForwardingTable {
             }
         }
 
-        /** Counts a route to a VTEP that comes or goes, and returns it, or the shared one that is equal. */
+        /**
+         * Adjusts the VTEP's reference count for an added or removed route. Returns the shared route if it equals the
+         * given route, otherwise the given route.
+         */
         private Route.Remote count(Vni vni, Route.Remote route, int change) {
             IpAddress to = route.vtep();
             Vtep before = vtepEdit.get(vni.value(), to.high(), to.low());

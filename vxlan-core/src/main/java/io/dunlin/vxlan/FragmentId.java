@@ -7,14 +7,20 @@ import io.dunlin.vxlan.wire.Ipv6Extension;
 import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 
-/** What the fragments of one packet have in common, beside their addresses: the identification (RFC 791, RFC 8200 section 4.5). */
+/**
+ * Reads the IP identification field, which together with the addresses identifies the fragments of one packet (RFC 791,
+ * RFC 8200 section 4.5).
+ */
 public final class FragmentId {
-    /** Of a packet that is whole. */
+    /** The value for a packet that is not a fragment. */
     public static final long NONE = -1;
 
     private FragmentId() {}
 
-    /** Returns the identification of a packet that passed {@link IpCheck}, 32 bits at the most, or {@link #NONE}. */
+    /**
+     * Returns the identification (at most 32 bits) of a packet that passed {@link IpCheck}, or {@link #NONE} if it is
+     * not a fragment.
+     */
     public static long of(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);

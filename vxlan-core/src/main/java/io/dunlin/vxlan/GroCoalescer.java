@@ -13,25 +13,26 @@ import io.dunlin.vxlan.wire.UdpHeader;
 import java.util.Arrays;
 
 /**
- * Joins consecutive segments of one flow, as they arrived in one batch, into a super-packet that a device takes as one: what {@link
- * Segmenter} cut. Cutting it again would give the same segments, but for the identifications of IPv4 packets that may not be fragmented,
- * which mean nothing (RFC 6864).
+ * Implements generic receive offload (GRO): coalesces consecutive segments of a flow within one batch into a single
+ * large packet for a device. This is the inverse of {@link Segmenter}. Segmenting the result yields the original
+ * segments, except for the identification of IPv4 packets with the DF flag, which has no meaning (RFC 6864).
  *
- * <p>A packet is joined to those before it if
- *
+ * <p>A packet is coalesced with the preceding ones if
  * <ul>
- *   <li>it carries TCP or UDP payload, in IPv4 without options or IPv6 without extension headers, and is no fragment
- *   <li>everything in its headers is the same but lengths, checksums, identification and what counts up: of TCP the sequence number goes
- *       on where the last one ended, and of fragmentable IPv4 the identification does
- *   <li>it has no flag but ACK and ECE, and PSH or FIN, which end the super-packet
- *   <li>it is not longer than the first one; one that is shorter ends the super-packet
- *   <li>its checksum and the first one's are right, or {@linkplain PacketBatch#isChecksumPartial partial}: the receiving kernel will not look
- *       at them again. UDP without a checksum stays as it is. What {@linkplain PacketBatch#isOpened came sealed} is not summed: the cipher
- *       has proven that the underlay changed nothing.
+ *   <li>it carries a TCP or UDP payload over IPv4 without options or IPv6 without extension headers, and is not a
+ *       fragment
+ *   <li>its headers match except for lengths, checksums, identification and sequence number; the TCP sequence number
+ *       must be contiguous, and so must the IPv4 identification unless DF is set
+ *   <li>it has no TCP flags other than ACK, ECE, PSH and FIN; PSH or FIN completes the GRO packet
+ *   <li>it is no longer than the first segment; a shorter segment completes the GRO packet
+ *   <li>its checksum and that of the first segment are valid or {@linkplain PacketBatch#isChecksumPartial partial},
+ *       because the receiving kernel will not verify them again. UDP without a checksum is not coalesced. Checksums of
+ *       {@linkplain PacketBatch#isOpened decrypted} packets are not verified, because authentication has already shown
+ *       that the underlay did not modify them.
  * </ul>
  *
- * <p>Flows do not stop each other: up to {@value #LANES} are joined side by side. Packets of one flow never overtake each other: one that
- * is not joined ends what was joined before it.
+ * <p>Up to {@value #LANES} interleaved flows are coalesced at the same time. Packets within a flow are never reordered:
+ * a packet that cannot be coalesced completes the flow's pending GRO packet.
  */
 public final class GroCoalescer {
     private static final int LANES = 16;
@@ -40,11 +41,11 @@ public final class GroCoalescer {
 
     private static final int LAST_ONLY = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
 
-    // Lane by lane, chosen by flow hash: the super-packet that may grow.
+    // The pending GRO packet of each lane. The flow hash selects the lane.
     private final int[] first = new int[LANES];
     private final int[] last = new int[LANES];
     private final int[] network = new int[LANES];
-    /** Bytes before the payload of each part. */
+    /** The header length of each segment, in bytes. */
     private final int[] headers = new int[LANES];
 
     private final int[] parts = new int[LANES];
@@ -53,7 +54,7 @@ public final class GroCoalescer {
     private final int[] nextIdentification = new int[LANES];
     private final boolean[] verified = new boolean[LANES];
 
-    /** First packets of all that has more than one, in their order. */
+    /** The indexes of the first packets of all GRO packets with more than one segment, in order. */
     private final int[] joined;
 
     private final SegmentTrain train = new SegmentTrain();
@@ -62,22 +63,22 @@ public final class GroCoalescer {
     private long segments;
 
     /**
-     * For devices of this machine.
+     * Creates a coalescer with the limits of the running kernel.
      *
-     * @param capacity of the batches it will see
+     * @param capacity the capacity of the batches to be processed
      */
     public GroCoalescer(int capacity) {
         this(capacity, KernelRelease.here().mostDatagrams());
     }
 
-    /** @param mostDatagrams that are joined to one */
+    /** @param mostDatagrams the maximum number of UDP datagrams in one GRO packet */
     GroCoalescer(int capacity, int mostDatagrams) {
         this.mostDatagrams = mostDatagrams;
         joined = new int[capacity];
         begin();
     }
 
-    /** Forgets the last batch. */
+    /** Resets the state for a new batch. */
     public void begin() {
         Arrays.fill(first, PacketBatch.NO_PACKET);
         joinedCount = 0;
@@ -85,10 +86,10 @@ public final class GroCoalescer {
     }
 
     /**
-     * Joins a packet that passed {@link IpCheck} to those before it, if it can be. Otherwise it stays what it is, and others may be joined
-     * to it.
+     * Coalesces a packet that passed {@link IpCheck} with the preceding ones if possible. Otherwise the packet is left
+     * unchanged, and later packets may be coalesced with it.
      *
-     * @param vni the packet's network: two may use the same addresses
+     * @param vni the packet's network, needed because different networks may use the same addresses
      */
     public void add(PacketBatch batch, int index, int vni) {
         int lane = lane(batch.flow(index));
@@ -113,8 +114,8 @@ public final class GroCoalescer {
     }
 
     /**
-     * The same for a packet of which {@link HeaderRun} says that it goes on with the run of the last one added: what it has compared is not
-     * compared again.
+     * Like {@link #add}, for a packet that {@link HeaderRun} has found to continue the run of the last packet added.
+     * Fields that it has compared are not compared again.
      */
     public void addRepeating(PacketBatch batch, int index, int vni) {
         int lane = lane(batch.flow(index));
@@ -126,10 +127,11 @@ public final class GroCoalescer {
     }
 
     /**
-     * Joins the datagrams that follow a packet and were cut from the same super-packet. They begin with their VXLAN headers, and need no other stage.
+     * Coalesces the datagrams that follow a packet and were segmented from the same GSO packet. They must still start
+     * with their VXLAN headers, and need no other pipeline stage.
      *
-     * @param index the packet that {@link #addRepeating} has just had
-     * @return the index behind the last one that was joined
+     * @param index the packet just passed to {@link #addRepeating}
+     * @return the index after the last coalesced packet
      */
     public int addTrain(PacketBatch batch, int index) {
         int lane = lane(batch.flow(index));
@@ -161,7 +163,7 @@ public final class GroCoalescer {
         return (flow ^ flow >>> 16) & LANES - 1;
     }
 
-    /** Bytes before the payload of a packet that may be joined to others, or 0. */
+    /** Returns the packet's header length in bytes, or 0 if the packet cannot be coalesced. */
     private static int joinableHeaders(PacketBatch batch, int index) {
         if (batch.isSuperPacket(index)) {
             return 0;
@@ -191,7 +193,10 @@ public final class GroCoalescer {
         return joinable ? Segmenter.headers(batch, index) : 0;
     }
 
-    /** Whether network and ports are those of the lane's packets: of the headers, what {@link HeaderRun} compares. */
+    /**
+     * Returns whether the packet's IP header and ports match those of the lane. {@link HeaderRun} compares the same
+     * fields.
+     */
     private boolean isAlike(PacketBatch batch, int index, int lane, int bytesBefore) {
         Memory memory = batch.memory();
         int head = first[lane];
@@ -205,7 +210,10 @@ public final class GroCoalescer {
                 && UdpHeader.ports(memory, batch.transport(index)) == UdpHeader.ports(memory, batch.transport(head));
     }
 
-    /** Whether a packet that is alike goes on where the lane's last one ended, and has a place in the super-packet. */
+    /**
+     * Returns whether a packet with matching headers directly follows the lane's last segment and fits in the GRO
+     * packet.
+     */
     private boolean follows(PacketBatch batch, int index, int lane) {
         Memory memory = batch.memory();
         int head = first[lane];
@@ -299,7 +307,10 @@ public final class GroCoalescer {
                 IpHeader.version(memory, ip) == 4 ? Ipv4Header.identification(memory, ip) + 1 & 0xffff : 0;
     }
 
-    /** Completes the headers of all super-packets that came to be. Their transport checksums are partial, as a device takes them. */
+    /**
+     * Finalizes the headers of all GRO packets in the batch. Their transport checksums are left partial, as devices
+     * expect.
+     */
     public void finish(PacketBatch batch) {
         Memory memory = batch.memory();
         for (int i = 0; i < joinedCount; i++) {
@@ -326,7 +337,7 @@ public final class GroCoalescer {
         }
     }
 
-    /** Segments of this batch that were joined. */
+    /** Returns the number of segments coalesced in this batch. */
     public long joinedSegments() {
         return segments;
     }

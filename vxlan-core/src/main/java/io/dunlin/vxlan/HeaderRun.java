@@ -12,12 +12,12 @@ import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.VxlanHeader;
 
 /**
- * Recognizes datagrams whose headers repeat those of one before: what {@link VxlanDecap}, {@link IpCheck} and the forwarding table said
- * of that one, they would say again. Bulk arrives in runs of dozens, and a comparison costs a quarter of being asked anew
- * (PathBenchmark).
+ * Recognizes datagrams whose headers match those of an earlier datagram, so that the results of {@link VxlanDecap},
+ * {@link IpCheck} and the forwarding lookup can be reused. Bulk traffic arrives in runs of dozens of packets, and the
+ * comparison costs a quarter of the full checks (PathBenchmark).
  *
- * <p>What does not repeat is checked here as there: lengths, checksums of IPv4 headers, TCP's data offset. A SYN never goes on with a
- * run, for {@link MssClamp} looks at each.
+ * <p>Fields that vary between packets are still validated: lengths, the IPv4 header checksum and the TCP data offset. A
+ * SYN never continues a run, because {@link MssClamp} must inspect it.
  */
 public final class HeaderRun {
     private static final int BEFORE_IP = VxlanHeader.LENGTH + EthernetHeader.LENGTH;
@@ -26,22 +26,25 @@ public final class HeaderRun {
     private int firstIp;
     private int longest;
 
-    /** What {@link PeerOffloads} looks for in a packet of {@link #unfinishedLength} bytes: most of a run have one length. */
+    /**
+     * The partial checksum that {@link PeerOffloads} expects in a packet of {@link #unfinishedLength} bytes. Cached
+     * because most packets in a run have the same length.
+     */
     private int unfinished;
 
     private int unfinishedLength;
 
-    /** Without a run. */
+    /** Creates an instance with no active run. */
     public HeaderRun() {}
 
-    /** Ends the run, if there is one: for a new batch at the least. */
+    /** Ends the current run, if any. Must be called at least once before each batch. */
     public void end() {
         first = PacketBatch.NO_PACKET;
     }
 
     /**
-     * Begins a run with a packet of TCP or UDP that passed all stages and is forwarded as it is: a node's device gets it whole. Any
-     * other packet, such as a super-packet, ends it.
+     * Starts a run with a TCP or UDP packet that passed all stages and is forwarded unchanged to a local device. Any
+     * other packet, such as a GSO packet, ends the run.
      */
     public void begin(PacketBatch batch, int index) {
         int ip = batch.start(index);
@@ -61,13 +64,14 @@ public final class HeaderRun {
     }
 
     /**
-     * Whether a datagram that begins with its VXLAN header goes on with the run. If so, it is left as the stages would leave it: it
-     * begins with its IP header, has a transport header and a flow, and an unfinished checksum is marked as {@link PeerOffloads} does.
+     * Returns whether a datagram that starts with its VXLAN header continues the run. If so, the packet is left as the
+     * regular stages would leave it: it starts with its IP header, its transport header and flow hash are set, and a
+     * partial checksum is marked as by {@link PeerOffloads}.
      */
     public boolean goesOn(PacketBatch batch, int index) {
         if (first == PacketBatch.NO_PACKET
                 || batch.isSuperPacket(index)
-                || !batch.cameAlike(index, first) // who may forge the one may not forge the other
+                || !batch.cameAlike(index, first) // a forged packet must not inherit the checks of an authentic one
                 || batch.peerLow(index) != batch.peerLow(first)
                 || batch.peerHigh(index) != batch.peerHigh(first)) {
             return false;

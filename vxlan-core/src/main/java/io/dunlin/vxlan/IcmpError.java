@@ -7,18 +7,24 @@ import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 
-/** Turns a packet that passed {@link IpCheck} into an ICMP error to its sender, in place: it is cut, and quoted behind new headers. */
+/**
+ * Rewrites a packet that passed {@link IpCheck} into an ICMP error for its sender, in place. The original packet is
+ * truncated and quoted after the new headers.
+ */
 final class IcmpError {
-    /** An ICMPv4 error is at most this long (RFC 1812 section 4.3.2.3). */
+    /** The maximum length of an ICMPv4 error (RFC 1812 section 4.3.2.3). */
     private static final int MAX_IPV4 = 576;
-    /** An ICMPv6 error is at most as long as the least MTU of IPv6 (RFC 4443 section 3.2). */
+    /** The maximum length of an ICMPv6 error, which is the minimum IPv6 MTU (RFC 4443 section 3.2). */
     private static final int MAX_IPV6 = 1280;
 
     private static final int TTL = 64;
 
     private IcmpError() {}
 
-    /** Whether no error may answer it: it is one itself, or not a packet's beginning (RFC 1122 section 3.2.2, RFC 4443 section 2.4). */
+    /**
+     * Returns whether sending an ICMP error is forbidden because the packet is itself an ICMP error or a non-initial
+     * fragment (RFC 1122 section 3.2.2, RFC 4443 section 2.4).
+     */
     static boolean isForbidden(PacketBatch batch, int index) {
         return batch.transport(index) == PacketBatch.NO_TRANSPORT || isIcmpError(batch, index);
     }
@@ -32,7 +38,7 @@ final class IcmpError {
         };
     }
 
-    /** @param rest the four bytes after the checksum */
+    /** @param rest the four bytes of the ICMP header that follow the checksum */
     static void replaceIpv4(PacketBatch batch, int index, int mtu, int from, int type, int code, int rest) {
         Memory memory = batch.memory();
         int sender = Ipv4Header.source(memory, batch.start(index));
@@ -49,7 +55,7 @@ final class IcmpError {
         batch.setTransport(index, IpProtocol.ICMP, icmp);
     }
 
-    /** @param rest the four bytes after the checksum */
+    /** @param rest the four bytes of the ICMP header that follow the checksum */
     static void replaceIpv6(
             PacketBatch batch, int index, int mtu, long fromHigh, long fromLow, int type, int code, int rest) {
         Memory memory = batch.memory();
@@ -68,7 +74,7 @@ final class IcmpError {
         batch.setTransport(index, IpProtocol.ICMPV6, icmp);
     }
 
-    /** Bytes before an answer that leaves the node: one to a packet that came sealed will be sealed. */
+    /** Returns the headroom needed to encapsulate the reply. The reply to an encrypted packet is also encrypted. */
     private static int encapsulation(PacketBatch batch, int index) {
         return VxlanEncap.OVERHEAD + (batch.isOpened(index) ? EspRoom.BEFORE : 0);
     }

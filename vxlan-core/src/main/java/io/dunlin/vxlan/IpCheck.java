@@ -15,13 +15,14 @@ import io.dunlin.vxlan.wire.UdpHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage that decides whether a packet is an IPv4 or IPv6 packet at all, the same for packets of workloads and of the underlay: both
- * are hostile. Later stages rely on what it proved: the headers lie within the packet, lengths agree, addresses are unicast.
+ * The pipeline stage that validates IPv4 and IPv6 packets. Packets from workloads and from the underlay are equally
+ * untrusted and get the same checks. Later stages rely on its guarantees: the headers are within the packet, the
+ * lengths are consistent, and the addresses are unicast.
  *
- * <p>For each packet that passes it sets the {@linkplain PacketBatch#transport transport header}, the protocol and the {@linkplain
- * PacketBatch#flow flow hash}, and cuts off what follows the IP packet (Ethernet's padding).
+ * <p>For each valid packet it sets the {@linkplain PacketBatch#transport transport header offset}, the protocol and the
+ * {@linkplain PacketBatch#flow flow hash}, and trims any bytes after the IP packet (Ethernet padding).
  *
- * <p>Legal options, extension headers and fragments pass.
+ * <p>Valid options, extension headers and fragments are accepted.
  */
 public final class IpCheck {
     private static final int LOOSE_SOURCE_ROUTE = 131;
@@ -29,14 +30,14 @@ public final class IpCheck {
     private static final int OPTION_END = 0;
     private static final int OPTION_NOP = 1;
 
-    /** More than any host sends; what keeps a packet from costing a walk over a thousand empty headers. */
+    /** Limits the work spent on a packet with a long chain of extension headers. No real host sends this many. */
     private static final int MAX_EXTENSIONS = 8;
 
     private static final int MAX_PACKET = 65_535;
 
     private IpCheck() {}
 
-    /** Checks a packet that begins with its IP header, and drops it if it is none. */
+    /** Validates a packet that starts with its IP header, and drops it if it is invalid. */
     public static void check(PacketBatch batch, int index) {
         DropReason fault = fault(batch, index);
         if (fault != null) {
@@ -132,10 +133,10 @@ public final class IpCheck {
         int offset = 0;
         boolean more = false;
         boolean seenFragment = false;
-        int inFront = 0; // bytes of the extension headers that each fragment repeats
-        int fragmentBytes = 0; // what follows the fragment header, further extension headers included
+        int inFront = 0; // length of the extension headers that are repeated in every fragment
+        int fragmentBytes = 0; // bytes after the fragment header, including further extension headers
         for (int extensions = 0; Ipv6Extension.isExtension(next); extensions++) {
-            // Hop-by-hop options stand first or not at all (RFC 8200 section 4.1).
+            // The hop-by-hop options header is only allowed in first position (RFC 8200 section 4.1).
             boolean misplaced = next == Ipv6Extension.HOP_BY_HOP && extensions > 0;
             if (misplaced || extensions == MAX_EXTENSIONS || !Ipv6Extension.checkLength(left)) {
                 return DropReason.IPV6_EXTENSION;
@@ -161,7 +162,7 @@ public final class IpCheck {
             at += length;
             left -= length;
             if (offset != 0) {
-                break; // what follows is the middle of something
+                break; // a non-initial fragment has no further headers
             }
         }
         if ((more || offset != 0) && !isFragmentLegal(next, inFront, offset, fragmentBytes, more)) {
@@ -173,9 +174,11 @@ public final class IpCheck {
     }
 
     /**
-     * A fragment's place is possible (RFC 791, RFC 8200 section 4.5), and does not overwrite TCP's flags (RFC 1858).
+     * Returns whether a fragment's offset and length are valid (RFC 791, RFC 8200 section 4.5) and do not overwrite the
+     * TCP flags (RFC 1858).
      *
-     * @param counted bytes of headers that the whole packet's length field counts: IPv4's own header, IPv6's extensions
+     * @param counted the header bytes included in the reassembled packet's length field: the IPv4 header, or the IPv6
+     *     extension headers
      */
     private static boolean isFragmentLegal(int protocol, int counted, int offset, int payload, boolean more) {
         return payload > 0
@@ -208,11 +211,11 @@ public final class IpCheck {
             return DropReason.TRANSPORT_TRUNCATED;
         }
         if (protocol == IpProtocol.ICMPV6 && isNeighbourDiscovery(IcmpHeader.type(memory, at))) {
-            return DropReason.ND_UNANSWERED; // it is of one link, and never forwarded (RFC 4861)
+            return DropReason.ND_UNANSWERED; // neighbor discovery is link-local and never forwarded (RFC 4861)
         }
         batch.setTransport(i, protocol, at);
-        // All fragments of a packet must take one way. Only the first has ports, and in IPv6 the others may name an
-        // extension header where the first one shows the protocol: so none of them counts either.
+        // All fragments of a packet must take the same path. Only the first has ports, and in IPv6 the others may name
+        // an extension header instead of the protocol, so neither ports nor protocol are hashed.
         int ports = FlowHash.hasPorts(protocol) && !more ? UdpHeader.ports(memory, at) : FlowHash.NO_PORTS;
         batch.setFlow(i, FlowHash.of(from, to, ports, more ? 0 : protocol));
         return null;
@@ -233,7 +236,7 @@ public final class IpCheck {
                 at++;
                 continue;
             }
-            // Source routes lead a packet past the forwarding table (RFC 7126 section 4.3).
+            // Source routing would bypass the forwarding table (RFC 7126 section 4.3).
             if (kind == LOOSE_SOURCE_ROUTE || kind == STRICT_SOURCE_ROUTE || at + 1 >= header) {
                 return false;
             }
@@ -246,12 +249,12 @@ public final class IpCheck {
         return true;
     }
 
-    /** 224.0.0.0/4 and 255.255.255.255. */
+    /** Returns whether the address is in 224.0.0.0/4 or is 255.255.255.255. */
     private static boolean isMulticastIpv4(int address) {
         return address >>> 28 == 0xe || address == -1;
     }
 
-    /** Neither 0.0.0.0/8, 127.0.0.0/8, 224.0.0.0/4 nor 240.0.0.0/4 (RFC 6890). */
+    /** Returns whether the address is outside 0.0.0.0/8, 127.0.0.0/8, 224.0.0.0/4 and 240.0.0.0/4 (RFC 6890). */
     private static boolean isUnicastIpv4(int address) {
         int network = address >>> 24;
         return network != 0 && network != 127 && network < 224;
@@ -261,7 +264,10 @@ public final class IpCheck {
         return high >>> 56 == 0xff;
     }
 
-    /** Neither multicast, unspecified, loopback, IPv4-compatible nor IPv4-mapped (RFC 6890); the last would find an IPv4 route. */
+    /**
+     * Returns false for multicast, unspecified, loopback, IPv4-compatible and IPv4-mapped addresses (RFC 6890). An
+     * IPv4-mapped address would match an IPv4 route.
+     */
     private static boolean isUnicastIpv6(long high, long low) {
         return !isMulticastIpv6(high) && !(high == 0 && (low >>> 32 == 0 || IpAddress.isIpv4(high, low)));
     }

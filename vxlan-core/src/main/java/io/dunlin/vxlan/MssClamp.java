@@ -9,17 +9,17 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
 /**
- * Lowers the maximum segment size that a TCP SYN announces (RFC 9293 section 3.7.1) to what the inner MTU carries, so that TCP needs no
- * ICMP to find it.
+ * Clamps the maximum segment size (MSS) option of a TCP SYN (RFC 9293 section 3.7.1) to fit the inner MTU, so that TCP
+ * does not depend on ICMP for path MTU discovery.
  */
 public final class MssClamp {
     private MssClamp() {}
 
     /**
-     * To be called for packets that passed {@link IpCheck}.
+     * Clamps the MSS of a packet that passed {@link IpCheck}.
      *
      * @param mtu the inner MTU, in bytes
-     * @return whether the packet was changed
+     * @return whether the packet was modified
      */
     public static boolean clamp(PacketBatch batch, int index, int mtu) {
         int tcp = batch.transport(index);
@@ -45,13 +45,13 @@ public final class MssClamp {
             }
             int length = at + 1 < header ? TcpHeader.optionByte(memory, tcp, at + 1) : 0;
             if (length < 2 || at + length > header) {
-                return false; // it does not parse; its receiver will not be able to either
+                return false; // malformed options, which the receiver cannot parse either
             }
             if (kind == TcpHeader.OPTION_MSS && length == 4) {
                 if (TcpHeader.optionWord(memory, tcp, at + 2) <= limit) {
                     return false;
                 }
-                Segmenter.completeChecksum(batch, index); // an update of it must find it whole
+                Segmenter.completeChecksum(batch, index); // the incremental update needs a complete checksum
                 TcpHeader.setOptionWord(memory, tcp, at + 2, limit);
                 return true;
             }

@@ -13,14 +13,15 @@ import io.dunlin.vxlan.wire.NeighbourMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers ARP requests (RFC 826) and neighbour solicitations (RFC 4861) of other VTEPs for endpoints on this node, in place, so that an
- * ordinary VXLAN device can be a peer. Nothing is learnt from what they say, and nothing is ever flooded.
+ * Replies in place to ARP requests (RFC 826) and neighbor solicitations (RFC 4861) that other VTEPs send for local
+ * endpoints, so that a standard VXLAN device can be a peer. No addresses are learned from these messages, and nothing
+ * is flooded.
  */
 public final class NeighbourAnswer {
     private static final int HOP_LIMIT = 255;
     private static final long ALL_NODES_HIGH = 0xff02_0000_0000_0000L;
     private static final long ALL_NODES_LOW = 1;
-    /** Upper 40 of the lower 64 bits of ff02::1:ff00:0/104 (RFC 4291 section 2.7.1). */
+    /** Bits 64 to 103 of the solicited-node prefix ff02::1:ff00:0/104 (RFC 4291 section 2.7.1). */
     private static final long SOLICITED_NODE_PREFIX = 0x1ff;
 
     private static final long ALL_NODES_MAC = 0x3333_0000_0001L;
@@ -28,9 +29,10 @@ public final class NeighbourAnswer {
     private NeighbourAnswer() {}
 
     /**
-     * Answers the ARP message with which the packet begins.
+     * Rewrites the ARP request at the start of the packet into a reply.
      *
-     * @return why there is no answer; null if the packet is one now, a whole datagram to be sent to the VTEP it came from
+     * @return null if the packet has become an encapsulated reply for the originating VTEP; otherwise the reason to
+     *     drop it
      */
     public static @Nullable DropReason answerArp(
             PacketBatch batch, int index, ForwardingTable table, int vni, long sourceMac) {
@@ -54,7 +56,10 @@ public final class NeighbourAnswer {
         return null;
     }
 
-    /** Whether the IPv6 packet is of neighbour discovery, and so for {@link #answerNeighbour} rather than for an endpoint. */
+    /**
+     * Returns whether the IPv6 packet is a neighbor discovery message, to be passed to {@link #answerNeighbour} instead
+     * of an endpoint.
+     */
     public static boolean isNeighbourDiscovery(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
@@ -64,9 +69,10 @@ public final class NeighbourAnswer {
     }
 
     /**
-     * Answers the neighbour solicitation that the packet is.
+     * Rewrites a neighbor solicitation into a neighbor advertisement.
      *
-     * @return why there is no answer; null if the packet is one now, a whole datagram to be sent to the VTEP it came from
+     * @return null if the packet has become an encapsulated reply for the originating VTEP; otherwise the reason to
+     *     drop it
      */
     public static @Nullable DropReason answerNeighbour(
             PacketBatch batch, int index, ForwardingTable table, int vni, long sourceMac) {
@@ -75,9 +81,9 @@ public final class NeighbourAnswer {
         int icmp = ip + Ipv6Header.LENGTH;
         int bytes = Ipv6Header.payloadLength(memory, ip);
         if (IcmpHeader.type(memory, icmp) != IcmpHeader.V6_NEIGHBOUR_SOLICITATION) {
-            return DropReason.ND_UNANSWERED; // a host that looks for routers, mostly
+            return DropReason.ND_UNANSWERED; // usually a router solicitation
         }
-        // The tests of RFC 4861 section 7.1.1; hop limit 255 proves that no router forwarded it.
+        // Validate as in RFC 4861 section 7.1.1. A hop limit of 255 proves that no router forwarded the packet.
         if (bytes > batch.length(index) - Ipv6Header.LENGTH
                 || !NeighbourMessage.checkLength(bytes)
                 || Ipv6Header.hopLimit(memory, ip) != HOP_LIMIT
@@ -87,8 +93,8 @@ public final class NeighbourAnswer {
         }
         long sourceHigh = Ipv6Header.sourceHigh(memory, ip);
         long sourceLow = Ipv6Header.sourceLow(memory, ip);
-        // A sender without an address asks whether the one it wants is free (RFC 4862 section 5.4): all of its link
-        // must hear that it is not, which here is the one that asked.
+        // An unspecified source address means duplicate address detection (RFC 4862 section 5.4). The reply goes to the
+        // all-nodes address, which here reaches only the requester.
         boolean probe = sourceHigh == 0 && sourceLow == 0;
         if (!NeighbourMessage.areOptionsRight(memory, icmp, bytes)
                 || sourceHigh >>> 56 == 0xff
@@ -101,9 +107,9 @@ public final class NeighbourAnswer {
                 || !(table.route(vni, targetHigh, targetLow) instanceof Route.Local local)) {
             return DropReason.ND_UNANSWERED;
         }
-        int behind = batch.isOpened(index) ? EspRoom.MOST_BEHIND : 0; // then the answer will be sealed
+        int behind = batch.isOpened(index) ? EspRoom.MOST_BEHIND : 0; // the reply will be encrypted too
         if (!batch.hasRoom(index, Ipv6Header.LENGTH + NeighbourMessage.LENGTH_WITH_MAC + behind)) {
-            return DropReason.ND_UNANSWERED; // a probe, shorter than its answer, with another datagram right behind it
+            return DropReason.ND_UNANSWERED; // the reply is longer than the probe and would overwrite the next datagram
         }
         int flags = NeighbourMessage.FLAG_OVERRIDE | (probe ? 0 : NeighbourMessage.FLAG_SOLICITED);
         Ipv6Header.write(
@@ -123,7 +129,10 @@ public final class NeighbourAnswer {
         return null;
     }
 
-    /** Goes to the solicited-node multicast address, and names no MAC for an address that is none (RFC 4861 section 7.1.1). */
+    /**
+     * Returns whether a duplicate address detection probe is sent to the solicited-node multicast address and has no
+     * source link-layer address option (RFC 4861 section 7.1.1).
+     */
     private static boolean isProbeRight(Memory memory, int ip, int icmp, int bytes) {
         return Ipv6Header.destinationHigh(memory, ip) == ALL_NODES_HIGH
                 && Ipv6Header.destinationLow(memory, ip) >>> 24 == SOLICITED_NODE_PREFIX

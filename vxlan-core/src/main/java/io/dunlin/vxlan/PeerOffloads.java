@@ -7,19 +7,20 @@ import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * The stage that recognizes what Linux's VXLAN device left to an interface that never did it. A veth takes packets with unfinished checksums and
- * super-packets, and hands them on as they are (docs/adr/0007).
+ * The pipeline stage that detects offloads which a peer's Linux VXLAN device delegated to an interface that never
+ * performed them. A veth interface accepts partial checksums and GSO packets and forwards them unchanged
+ * (docs/adr/0007).
  *
- * <p>An unfinished checksum (CHECKSUM_PARTIAL in Linux's include/linux/skbuff.h) is the sum over the pseudo-header, not inverted: {@code
- * __tcp_v4_send_check} and {@code udp4_hwcsum} write {@code ~csum_tcpudp_magic(…, 0)}. A finished one has that value in one packet of 65,536; to
- * finish it again gives the same value.
+ * <p>A partial checksum (CHECKSUM_PARTIAL in Linux's include/linux/skbuff.h) is the uninverted sum of the
+ * pseudo-header: {@code __tcp_v4_send_check} and {@code udp4_hwcsum} write {@code ~csum_tcpudp_magic(…, 0)}. A complete
+ * checksum has that value in one of 65,536 packets, which is harmless because completing it again gives the same value.
  */
 public final class PeerOffloads {
     private PeerOffloads() {}
 
     /**
-     * Marks the checksum of a packet that passed {@link IpCheck} as partial if it is unfinished. A packet longer than {@code mtu} whose checksum is
-     * unfinished was never cut: it becomes a super-packet, if it can be cut.
+     * Detects and marks a partial checksum in a packet that passed {@link IpCheck}. A packet with a partial checksum
+     * that is longer than {@code mtu} was never segmented, so it is marked as a GSO packet if it can be segmented.
      */
     public static void check(PacketBatch batch, int index, int mtu) {
         boolean isPartial = isUnfinished(batch, index);
@@ -33,7 +34,7 @@ public final class PeerOffloads {
                 batch.setOrdinary(index);
             }
         } else if (isPartial && batch.length(index) > mtu && batch.protocol(index) == IpProtocol.TCP) {
-            // The sender's segment size is unknown here. TCP is a stream of bytes: any size will do.
+            // The sender's segment size is unknown, but TCP is a byte stream, so any size works.
             batch.setSegmentSize(index, Math.max(mtu - Segmenter.headers(batch, index), 1));
             Segmenter.check(batch, index);
         }
@@ -45,11 +46,11 @@ public final class PeerOffloads {
         return transport != PacketBatch.NO_TRANSPORT
                 && (protocol == IpProtocol.TCP || protocol == IpProtocol.UDP)
                 && batch.memory().u16(checksumAt(batch, index)) == unfinished(batch, index)
-                // Linux finishes checksums before it cuts a packet into fragments
+                // Linux completes checksums before it fragments a packet
                 && !Segmenter.isFragment(batch.memory(), batch.start(index), transport);
     }
 
-    /** What the checksum field of a TCP or UDP packet holds if it is unfinished. */
+    /** Returns the value that the checksum field of a TCP or UDP packet holds if the checksum is partial. */
     static int unfinished(PacketBatch batch, int index) {
         int ip = batch.start(index);
         int bytes = batch.length(index) - (batch.transport(index) - ip);
@@ -57,7 +58,7 @@ public final class PeerOffloads {
                 InternetChecksum.pseudoHeader(batch.memory(), ip, batch.protocol(index), bytes));
     }
 
-    /** Offset of that field. */
+    /** Returns the offset of the TCP or UDP checksum field. */
     static int checksumAt(PacketBatch batch, int index) {
         return batch.transport(index)
                 + (batch.protocol(index) == IpProtocol.TCP ? TcpHeader.CHECKSUM : UdpHeader.CHECKSUM);

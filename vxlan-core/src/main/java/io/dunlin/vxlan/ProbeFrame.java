@@ -14,24 +14,26 @@ import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.VxlanHeader;
 
 /**
- * What VTEPs wrap a {@linkplain BfdHeader BFD packet} in, to find out whether VXLAN gets from one to the other (RFC 8971): a network of its own, and
- * addresses that no workload can have, so that whoever does not know of it drops it.
- *
+ * The frame in which VTEPs exchange {@linkplain BfdHeader BFD packets} to test VXLAN connectivity (RFC 8971). It uses a
+ * management VNI and addresses that no workload can have, so a VTEP without BFD support drops it.
  * <pre>
  * VXLAN, VNI 1 │ Ethernet to 00:00:5e:00:52:02 │ IP to loopback, TTL 255 │ UDP │ BFD │ padding
  * </pre>
  */
 public final class ProbeFrame {
-    /** The management network, by its usual number. A network of workloads may have the same: the MAC address tells them apart. */
+    /**
+     * The default management VNI. A workload network may use the same VNI, because probes are recognized by their MAC
+     * address.
+     */
     public static final int VNI = 1;
 
-    /** "BFD for VXLAN" in IANA's registry of Ethernet numbers. */
+    /** The MAC address that IANA assigned to "BFD for VXLAN". */
     private static final long MAC = 0x0000_5e00_5202L;
 
-    /** All hops that there are: it came through no router inside the network (RFC 5881 section 5). */
+    /** The maximum TTL, which proves that no router inside the overlay forwarded the packet (RFC 5881 section 5). */
     private static final int TTL = 255;
 
-    /** No VTEP asks another more often than once a second. */
+    /** The minimum interval between probes from one VTEP to another. */
     private static final int INTERVAL_MICROS = 1_000_000;
 
     private static final int LOOPBACK = 0x7f00_0001;
@@ -41,12 +43,12 @@ public final class ProbeFrame {
 
     private ProbeFrame() {}
 
-    /** Bytes of the shortest one. */
+    /** Returns the length of an unpadded probe frame, in bytes. */
     private static int length(boolean isIpv4) {
         return IP + (isIpv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH) + UdpHeader.LENGTH + BfdHeader.LENGTH;
     }
 
-    /** Whether the datagram is for the management network: one look at all that are not. */
+    /** Returns whether the datagram is a probe frame. The check is cheap for all other datagrams. */
     public static boolean is(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int at = batch.start(index);
@@ -57,9 +59,10 @@ public final class ProbeFrame {
     }
 
     /**
-     * Where the BFD packet is in a datagram that {@link #is} one; negative if there is no right one.
+     * Returns the offset of the BFD packet in a datagram accepted by {@link #is}, or a negative value if it contains no
+     * valid BFD packet.
      *
-     * @param isIpv4 the IP version that both sides speak
+     * @param isIpv4 whether the two VTEPs use IPv4 rather than IPv6
      */
     public static int bfd(PacketBatch batch, int index, boolean isIpv4) {
         Memory memory = batch.memory();
@@ -87,12 +90,12 @@ public final class ProbeFrame {
     }
 
     /**
-     * Appends a question to the batch, whose peer is the VTEP that is asked.
+     * Appends a probe request for the VTEP {@code to} to the batch, and returns its index.
      *
-     * @param from this VTEP
-     * @param port the inner UDP port that the answer goes to
-     * @param mine the number of the question, for this VTEP to know its answer by
-     * @param yours by which the other knows that it is meant
+     * @param from the address of this VTEP
+     * @param port the inner UDP port to which the reply is sent
+     * @param mine the local BFD discriminator, used to match the reply to the request
+     * @param yours the BFD discriminator that identifies the remote VTEP
      */
     public static int ask(PacketBatch batch, IpAddress from, int port, int mine, int yours, IpAddress to) {
         int index = batch.append(length(from.isIpv4()));
@@ -106,9 +109,9 @@ public final class ProbeFrame {
     }
 
     /**
-     * Pads a question, to find out whether packets of that size get through.
+     * Pads a probe request to test whether the path carries packets of the given size.
      *
-     * @param size of the IP packet around it, in bytes; a smaller one than it has already changes nothing
+     * @param size the size of the outer IP packet, in bytes; ignored if the packet is already larger
      */
     public static void pad(PacketBatch batch, int index, boolean isIpv4, int size) {
         int before = batch.length(index);
@@ -123,10 +126,11 @@ public final class ProbeFrame {
     }
 
     /**
-     * Turns a question into its answer, where it lies. An answer has no padding: it tells that the question arrived, however long that was.
+     * Rewrites a probe request into its reply, in place. The reply is not padded, because it only confirms that the
+     * request arrived.
      *
-     * @param from this VTEP
-     * @param bfd see {@link #bfd}
+     * @param from the address of this VTEP
+     * @param bfd the offset returned by {@link #bfd}
      */
     public static void answer(PacketBatch batch, int index, IpAddress from, int bfd) {
         Memory memory = batch.memory();
@@ -139,7 +143,7 @@ public final class ProbeFrame {
         batch.setEcn(index, Ecn.NOT_ECT);
     }
 
-    /** Returns where the UDP header is to be. */
+    /** Writes the VXLAN, Ethernet and IP headers, and returns the offset of the UDP header. */
     private static int writeHeaders(PacketBatch batch, int index, IpAddress from) {
         Memory memory = batch.memory();
         int at = batch.start(index);
@@ -152,7 +156,7 @@ public final class ProbeFrame {
             Ipv4Header.write(memory, ip, Ipv4Header.LENGTH + datagram, TTL, IpProtocol.UDP, from.lowInt(), LOOPBACK);
             return ip + Ipv4Header.LENGTH;
         }
-        IpAddress loopback = IpAddress.ofIpv4(LOOPBACK); // in its mapped form
+        IpAddress loopback = IpAddress.ofIpv4(LOOPBACK); // as an IPv4-mapped IPv6 address
         EthernetHeader.write(memory, at + VxlanHeader.LENGTH, MAC, mac, EthernetHeader.TYPE_IPV6);
         Ipv6Header.write(
                 memory, ip, datagram, IpProtocol.UDP, TTL, from.high(), from.low(), loopback.high(), loopback.low());

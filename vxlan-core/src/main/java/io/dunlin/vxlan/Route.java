@@ -5,36 +5,37 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
 
-/** Where a packet for one address of a network goes. */
+/** The forwarding decision for one address in a network. */
 public sealed interface Route {
     /**
-     * To an endpoint on this node.
+     * A route to an endpoint on this node.
      *
-     * @param mac its MAC address, which frames for it carry
+     * @param mac the endpoint's MAC address, which frames addressed to it carry
      */
     record Local(PacketDevice device, long mac) implements Route {}
 
     /**
-     * To an endpoint behind another VTEP.
+     * A route to an endpoint behind another VTEP.
      *
-     * @param announcedMac the endpoint's MAC address if it has one of its own; else 0, and it is {@link MacAddress#ofEndpoint}. So all
-     *     endpoints behind a VTEP share a route, which stays in the processor's caches where a route each would not
+     * @param announcedMac the endpoint's explicit MAC address, or 0 if the address is derived with
+     *     {@link MacAddress#ofEndpoint}. Derived addresses let all endpoints behind a VTEP share one route, which stays
+     *     in the CPU caches
      */
     record Remote(IpAddress vtep, long announcedMac) implements Route {
-        /** To endpoints whose MAC addresses follow from their IP addresses. */
+        /** Creates a route to endpoints whose MAC addresses are derived from their IP addresses. */
         public Remote(IpAddress vtep) {
             this(vtep, 0);
         }
 
-        /** The MAC address of the endpoint whose IP address has that lower half. */
+        /** Returns the MAC address of an endpoint, given the low 64 bits of its IP address. */
         public long mac(long addressLow) {
             return announcedMac != 0 ? announcedMac : MacAddress.ofEndpoint(addressLow);
         }
     }
 
-    /** To the network's gateway address, which the node itself answers, for its own endpoints only. */
+    /** A route to the network's gateway address. The node itself replies for this address, to local endpoints only. */
     record Gateway() implements Route {}
 
-    /** Nowhere, for a reason of its own. */
+    /** A route that drops packets with the given reason. */
     record Drop(DropReason reason) implements Route {}
 }

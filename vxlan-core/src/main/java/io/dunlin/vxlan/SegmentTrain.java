@@ -9,29 +9,32 @@ import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Finds the datagrams behind a segment that were cut from the same super-packet: they are as long as it is, and their headers differ from its own only in what counts up. That is one
- * comparison of ten words for each, where {@link HeaderRun} and {@link GroCoalescer} read some forty fields. Whatever is no part of a train is left to those two.
+ * Finds a train: the datagrams that follow a segment and were segmented from the same GSO packet. They have the same
+ * length, and their headers differ only in counters and checksums. The test compares ten words per datagram, whereas
+ * {@link HeaderRun} and {@link GroCoalescer} read about forty fields. Those two classes handle all packets outside a
+ * train.
  *
- * <p>Belongs to one thread; allocates nothing.
+ * <p>Not thread-safe. Does not allocate.
  */
 final class SegmentTrain {
     private static final int BEFORE_IP = VxlanEncap.OVERHEAD;
     private static final int NO_CHECKSUM = 0;
 
-    /** The leading segment's headers, from VXLAN's on. */
+    /** The headers of the leading segment, starting with the VXLAN header. */
     private final long[] pattern = new long[PacketBatch.HEAD_ROOM / Long.BYTES];
 
-    /** The bits of them that have to repeat. */
+    /** The bits of the pattern that must match. */
     private final long[] mask = new long[pattern.length];
 
     private int words;
 
     /**
-     * Returns the index behind the last datagram of the train. Changes nothing.
+     * Returns the index after the last datagram of the train. Does not modify the batch.
      *
-     * @param leader a segment that passed all checks and was stripped to its payload. Its headers lie before that as they arrived
-     * @param headers bytes of its IP and transport header
-     * @param limit the index at which the train ends at the latest
+     * @param leader a segment that passed all checks and was stripped to its payload; its original headers still
+     *     precede the payload
+     * @param headers the length of the leader's IP and transport headers, in bytes
+     * @param limit the exclusive upper bound on the indexes to examine
      */
     int end(PacketBatch batch, int leader, int headers, int limit) {
         int ip = batch.start(leader) - headers;
@@ -42,7 +45,7 @@ final class SegmentTrain {
             return end;
         }
         learn(batch.memory(), ip - BEFORE_IP, BEFORE_IP + headers);
-        // In several short loops: each is compiled sooner and better than one that does it all.
+        // The JIT compiles several short loops sooner and better than one long loop.
         if (ipHeader == Ipv4Header.LENGTH) {
             ignore(Ipv4Header.IDENTIFICATION);
             ignore(Ipv4Header.CHECKSUM);
@@ -61,7 +64,10 @@ final class SegmentTrain {
         return batch.isOpened(leader) ? end : endOfRightChecksums(batch, leader, ip, end);
     }
 
-    /** This is the proof of bounds for all that follows. */
+    /**
+     * Returns the index after the datagrams with the leader's length and origin. The length check is the bounds check
+     * for all later reads.
+     */
     private static int endOfAlike(PacketBatch batch, int leader, int length, int limit) {
         int i = leader + 1;
         while (i < limit
@@ -76,7 +82,10 @@ final class SegmentTrain {
         return i;
     }
 
-    /** The last word may reach beyond the packet, into {@link PacketBatch#TAILROOM} at worst. */
+    /**
+     * Loads the pattern and resets the mask. The last word may extend past the packet, at most into
+     * {@link PacketBatch#TAILROOM}.
+     */
     private void learn(Memory memory, int at, int bytes) {
         words = Math.ceilDiv(bytes, Long.BYTES);
         for (int w = 0; w < words; w++) {
@@ -86,13 +95,16 @@ final class SegmentTrain {
         mask[words - 1] <<= (words * Long.BYTES - bytes) * Byte.SIZE;
     }
 
-    /** Takes two bytes out of the comparison, at an even offset from the IP header. */
+    /** Excludes two bytes from the comparison, at an even offset from the IP header. */
     private void ignore(int offset) {
         int at = BEFORE_IP + offset;
         mask[at / Long.BYTES] &= ~(0xffff_0000_0000_0000L >>> at % Long.BYTES * Byte.SIZE);
     }
 
-    /** All else in the header repeats, so its checksum is right if it makes the same one's complement sum with the identification as the leader's does. */
+    /**
+     * Checks the IPv4 identifications and header checksums. All other header fields match the leader's, so a checksum
+     * is valid if its one's complement sum with the identification equals the leader's.
+     */
     private static int endOfIdentifications(PacketBatch batch, int leader, int leaderIp, int limit) {
         Memory memory = batch.memory();
         int first = Ipv4Header.identification(memory, leaderIp);

@@ -13,24 +13,24 @@ import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Does in software what a workload's kernel left to its device: cuts TCP and UDP super-packets into segments (TSO, USO), and completes
- * checksums. What leaves here is what the kernel would have sent without offloads:
- *
+ * Performs in software the offloads that a workload's kernel delegated to its device: TCP and UDP segmentation (TSO,
+ * USO) and checksum completion. The output is what the kernel would have sent without offloads:
  * <ul>
- *   <li>lengths of its own in each segment, IPv4 identifications that count up
- *   <li>TCP sequence numbers that go on; PSH and FIN on the last segment only, CWR on the first only (RFC 3168 section 6.1.2)
- *   <li>IPv4 options, IPv6 extension headers and TCP options in all of them
- *   <li>right checksums, over the payload where it lies: it is not copied
+ *   <li>each segment has its own length fields, and IPv4 identifications are consecutive
+ *   <li>TCP sequence numbers are contiguous; PSH and FIN are set only on the last segment, and CWR only on the first
+ *       (RFC 3168 section 6.1.2)
+ *   <li>IPv4 options, IPv6 extension headers and TCP options are repeated in every segment
+ *   <li>checksums are valid, and are computed in place without copying the payload
  * </ul>
  */
 public final class Segmenter {
-    /** What encapsulation may put before a segment. */
+    /** The maximum number of bytes that encapsulation prepends to a segment. */
     private static final int MAX_BEFORE = EspRoom.BEFORE + VxlanEncap.OVERHEAD;
 
-    /** Of UDP: the field says that there is none (RFC 768). */
+    /** The UDP checksum value that means "no checksum" (RFC 768). */
     private static final int NO_CHECKSUM = 0;
 
-    /** Of a pseudo-header: each segment adds its own. */
+    /** A placeholder for the length in the pseudo-header sum; each segment adds its own length later. */
     private static final int LENGTH_FOLLOWS = 0;
 
     private static final int LAST_ONLY = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
@@ -38,8 +38,8 @@ public final class Segmenter {
     private Segmenter() {}
 
     /**
-     * Checks what a device said about a packet that passed {@link IpCheck}, and drops the packet if it cannot be so. A super-packet whose
-     * payload fits one segment becomes an ordinary packet.
+     * Validates the offload metadata of a packet that passed {@link IpCheck}, and drops the packet if the metadata is
+     * inconsistent with it. A GSO packet whose payload fits in one segment becomes an ordinary packet.
      */
     public static void check(PacketBatch batch, int index) {
         if (batch.isChecksumPartial(index) && !isChecksumPlaced(batch, index)) {
@@ -95,7 +95,7 @@ public final class Segmenter {
         return at < transport;
     }
 
-    /** Bytes of a TCP or UDP packet before its payload: IP and transport header. */
+    /** Returns the combined length of the IP and transport headers of a TCP or UDP packet, in bytes. */
     static int headers(PacketBatch batch, int index) {
         int transport = batch.transport(index);
         int length = batch.protocol(index) == IpProtocol.TCP
@@ -104,12 +104,12 @@ public final class Segmenter {
         return transport + length - batch.start(index);
     }
 
-    /** Bytes of the largest IP packet that leaves, for a packet that passed {@link #check}. */
+    /** Returns the size in bytes of the largest IP packet that will be sent for a packet that passed {@link #check}. */
     public static int largest(PacketBatch batch, int index) {
         return batch.isSuperPacket(index) ? headers(batch, index) + batch.segmentSize(index) : batch.length(index);
     }
 
-    /** Completes the checksum of an ordinary packet that passed {@link #check}, if it is partial. */
+    /** Completes the checksum, if it is partial, of a non-GSO packet that passed {@link #check}. */
     public static void completeChecksum(PacketBatch batch, int index) {
         if (batch.isChecksumPartial(index)) {
             int end = batch.start(index) + batch.length(index);
@@ -119,16 +119,17 @@ public final class Segmenter {
     }
 
     /**
-     * Cuts a super-packet that passed {@link #check}.
+     * Segments a GSO packet that passed {@link #check}.
      *
-     * @param before bytes in front of the packet that belong in front of each segment too, 0 to 46: what encapsulates it
+     * @param before the length of the encapsulation headers that precede the packet and are copied before each segment,
+     *     0 to 46 bytes
      */
     public static void cut(PacketBatch batch, int index, int before) {
         int headers = headers(batch, index);
         batch.cut(index, headers, before + headers);
         Memory memory = batch.memory();
         int ip = batch.start(index);
-        // In several short loops: each is compiled sooner and better than one that does it all.
+        // The JIT compiles several short loops sooner and better than one long loop.
         int segments = batch.segments(index);
         for (int k = 0; k < segments; k++) {
             memory.copy(ip - before, batch.head(index, k), before + headers);

@@ -12,18 +12,20 @@ import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Hands a device the packets of a super-packet one by one, after it has refused the whole. Some releases of Linux do that to valid ones (6.6.44 and 6.10.3), or
- * take fewer datagrams in one than others.
+ * Sends the segments of a GSO packet individually after a device has rejected the whole packet. Some Linux releases
+ * (6.6.44 and 6.10.3) reject valid GSO packets, and some accept fewer datagrams per packet than others.
  */
 public final class SinglePackets {
     private static final int LAST_ONLY = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
 
-    /** Of a pseudo-header: each packet adds its own. */
+    /** A placeholder for the length in the pseudo-header sum; each packet adds its own length later. */
     private static final int LENGTH_FOLLOWS = 0;
 
     private SinglePackets() {}
 
-    /** Sends what the device has dropped. What it drops now stays dropped. */
+    /**
+     * Resends a packet that the device dropped, one segment at a time. Segments that are dropped again are not retried.
+     */
     public static void send(PacketBatch batch, int index, PacketDevice device) {
         batch.revive(index);
         if (batch.next(index) == PacketBatch.NO_PACKET) {
@@ -34,7 +36,10 @@ public final class SinglePackets {
         }
     }
 
-    /** Undoes {@link GroCoalescer}: a part's headers go where its own were, and are the first one's but for what counts up. */
+    /**
+     * Reverses {@link GroCoalescer}: rebuilds each segment's headers in their original place from those of the first
+     * segment, adjusting lengths, counters and checksums.
+     */
     private static void sendParts(PacketBatch batch, int index, PacketDevice device) {
         Memory memory = batch.memory();
         int ip = batch.start(index);

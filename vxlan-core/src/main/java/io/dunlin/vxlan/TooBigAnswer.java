@@ -9,29 +9,32 @@ import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Turns a packet that is larger than the inner MTU into the ICMP error that tells its sender so, in place: "fragmentation needed" with
- * the MTU (RFC 792, RFC 1191), "packet too big" (RFC 4443 section 3.2). The packet itself is cut, and quoted behind the new headers.
+ * Rewrites a packet that exceeds the inner MTU into an ICMP error for its sender, in place: "fragmentation needed" with
+ * the MTU (RFC 792, RFC 1191) or "packet too big" (RFC 4443 section 3.2). The original packet is truncated and quoted
+ * after the new headers.
  *
- * <p>The node never fragments: it answers so whether "don't fragment" is set or not, as a host would rather know.
+ * <p>The node never fragments packets. It sends the error even if the DF flag is clear, so that the sender learns the
+ * MTU.
  */
 public final class TooBigAnswer {
     private TooBigAnswer() {}
 
     /**
-     * Answers a packet of an endpoint on this node, from the network's gateway address. To be called for packets that passed {@link
-     * IpCheck}.
+     * Replies to a local endpoint's packet, using the network's gateway address as the source. The packet must have
+     * passed {@link IpCheck}.
      *
-     * @return whether the packet is an answer now, to be sent where it came from; false where an answer is forbidden (RFC 1122 section
-     *     3.2.2, RFC 4443 section 2.4) or the network has no gateway address to answer from: the packet is as it was
+     * @return true if the packet has become an ICMP error, to be sent back to its source; false, with the packet
+     *     unchanged, if an error is forbidden (RFC 1122 section 3.2.2, RFC 4443 section 2.4) or the network has no
+     *     gateway address
      */
     public static boolean answer(PacketBatch batch, int index, ForwardingTable.Network network) {
         return answer(batch, index, network, network.mtu());
     }
 
     /**
-     * The same, where the way to the packet's destination carries less than the network does elsewhere.
+     * Replies to a local endpoint's packet when the path MTU to its destination is lower than the network's MTU.
      *
-     * @param mtu the largest inner packet for that destination, in bytes
+     * @param mtu the maximum inner packet size for that destination, in bytes
      */
     public static boolean answer(PacketBatch batch, int index, ForwardingTable.Network network, int mtu) {
         if (IcmpError.isForbidden(batch, index)) {
@@ -51,11 +54,11 @@ public final class TooBigAnswer {
     }
 
     /**
-     * Answers a packet of an endpoint behind another VTEP, from the packet's own destination. Each node has the gateway address for
-     * itself alone, and takes nothing from the underlay that claims to come from it; the destination is where the other node looks for
-     * it: behind this one.
+     * Replies to a remote endpoint's packet, using the packet's destination address as the source. The gateway address
+     * cannot be used: it is local to each node, and nodes drop underlay packets that claim it as their source. The
+     * destination address is accepted because the remote node routes it to this VTEP.
      *
-     * @return as for {@link #answer}
+     * @return the same result as {@link #answer}
      */
     public static boolean answerAsDestination(PacketBatch batch, int index, int mtu) {
         if (IcmpError.isForbidden(batch, index)) {

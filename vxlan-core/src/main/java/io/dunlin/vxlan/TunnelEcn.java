@@ -5,9 +5,8 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Ecn;
 
 /**
- * The stage that hands on marks of congestion between the underlay's IP header and the inner one (RFC 6040): outward the inner field is copied (section 4.1,
- * normal mode), inward both become one (section 4.2):
- *
+ * The pipeline stage that propagates ECN marks between the outer and inner IP headers (RFC 6040). Encapsulation copies
+ * the inner field (section 4.1, normal mode). Decapsulation combines the two fields (section 4.2):
  * <pre>
  *   inner    │ outer Not-ECT   ECT(0)    ECT(1)    CE
  *   ─────────┼───────────────────────────────────────────
@@ -20,12 +19,12 @@ import io.dunlin.vxlan.wire.Ecn;
 public final class TunnelEcn {
     private TunnelEcn() {}
 
-    /** Copies the field of a packet that begins with its IP header, for the underlay. */
+    /** Copies the ECN field of a packet that starts with its IP header, for use in the outer header. */
     static void encapsulate(PacketBatch batch, int index) {
         batch.setEcn(index, Ecn.of(batch.memory(), batch.start(index)));
     }
 
-    /** Changes the field of a packet that begins with its IP header by what it came with, or drops the packet. */
+    /** Merges the outer ECN field into a packet that starts with its IP header, or drops the packet. */
     public static void decapsulate(PacketBatch batch, int index) {
         int outer = batch.ecn(index);
         if (outer != Ecn.CE && outer != Ecn.ECT_1) {

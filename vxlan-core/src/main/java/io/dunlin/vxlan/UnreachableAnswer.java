@@ -8,21 +8,21 @@ import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Turns a packet that nobody takes into the ICMP error "port unreachable" (RFC 792, RFC 4443 section 3.1), in place, from the address it was
- * for.
+ * Rewrites an undeliverable packet into an ICMP "port unreachable" error (RFC 792, RFC 4443 section 3.1), in place. The
+ * error's source is the packet's original destination.
  */
 public final class UnreachableAnswer {
     private static final int UNUSED = 0;
-    /** An ICMP error is shorter than any network's MTU. */
+    /** No MTU limit is needed, because an ICMP error fits in the MTU of any network. */
     private static final int ANY_MTU = 65_535;
 
     private UnreachableAnswer() {}
 
     /**
-     * To be called for packets that passed {@link IpCheck}.
+     * Rewrites a packet that passed {@link IpCheck} into the error.
      *
-     * @return whether the packet is an answer now, to be sent where it came from; false where an answer is forbidden (RFC 1122 section
-     *     3.2.2, RFC 4443 section 2.4): the packet is as it was
+     * @return true if the packet has become an ICMP error, to be sent back to its source; false, with the packet
+     *     unchanged, if an error is forbidden (RFC 1122 section 3.2.2, RFC 4443 section 2.4)
      */
     public static boolean answer(PacketBatch batch, int index) {
         if (IcmpError.isForbidden(batch, index)) {

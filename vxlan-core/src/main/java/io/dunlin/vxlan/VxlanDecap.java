@@ -10,8 +10,9 @@ import io.dunlin.vxlan.wire.VxlanHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage that takes the VXLAN and the Ethernet header off datagrams of the underlay, and lets through only frames of networks this
- * node has, from VTEPs that take part in them; of an encrypted network only what was {@linkplain PacketBatch#isOpened opened}. What it read stays readable by index until the next batch.
+ * The pipeline stage that strips the VXLAN and Ethernet headers from underlay datagrams. It accepts only frames for
+ * this node's networks that come from member VTEPs, and on an encrypted network only {@linkplain PacketBatch#isOpened
+ * decrypted} frames. The parsed fields remain available by packet index until the next batch.
  */
 public final class VxlanDecap {
     private final ForwardingTable.@Nullable Network[] network;
@@ -19,7 +20,7 @@ public final class VxlanDecap {
     private final long[] sourceMac;
     private final long[] destinationMac;
 
-    /** @param capacity of the batches it will see */
+    /** @param capacity the capacity of the batches to be processed */
     public VxlanDecap(int capacity) {
         network = new ForwardingTable.Network[capacity];
         etherType = new int[capacity];
@@ -27,7 +28,10 @@ public final class VxlanDecap {
         destinationMac = new long[capacity];
     }
 
-    /** Strips both headers of a packet, or drops it. One that passes begins with an ARP message or an IP header. */
+    /**
+     * Strips both headers from a packet, or drops it. An accepted packet then starts with an ARP message or an IP
+     * header.
+     */
     public void decap(PacketBatch batch, int index, ForwardingTable table) {
         DropReason fault = fault(batch, index, table);
         if (fault != null) {
@@ -41,9 +45,8 @@ public final class VxlanDecap {
         if (!VxlanHeader.checkLength(batch.length(i))) {
             return DropReason.VXLAN_TRUNCATED;
         }
-        // All other flags and the reserved fields are ignored on receipt (RFC 7348 section 5), but for the first bit:
-        // it tells ESP,
-        // whose SPIs have it set, from VXLAN on one port.
+        // Other flags and reserved fields are ignored on receipt (RFC 7348 section 5), except for the first bit. That
+        // bit is set in every SPI, and distinguishes ESP from VXLAN on the shared port.
         int flags = VxlanHeader.flags(memory, at);
         if ((flags & VxlanHeader.FLAG_VNI) == 0 || (flags & 0x80) != 0) {
             return DropReason.VXLAN_FLAGS;
@@ -86,7 +89,7 @@ public final class VxlanDecap {
         return null;
     }
 
-    /** The network the packet came in; of a packet that passed. */
+    /** Returns the network on which an accepted packet arrived. */
     public ForwardingTable.Network network(int index) {
         ForwardingTable.Network found = network[index];
         if (found == null) {

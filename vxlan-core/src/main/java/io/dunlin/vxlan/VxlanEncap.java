@@ -7,16 +7,16 @@ import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.VxlanHeader;
 
 /**
- * The stage that puts an Ethernet and a VXLAN header (RFC 7348 section 5) before an IP packet, where it lies, or before each segment of a
- * super-packet. From here on all checksums are complete.
+ * The pipeline stage that prepends Ethernet and VXLAN headers (RFC 7348 section 5) in place to an IP packet, or to each
+ * segment of a GSO packet. All checksums are complete after this stage.
  */
 public final class VxlanEncap {
-    /** Bytes it prepends. */
+    /** The number of bytes that encapsulation prepends. */
     public static final int OVERHEAD = VxlanHeader.LENGTH + EthernetHeader.LENGTH;
 
     private VxlanEncap() {}
 
-    /** Makes the IP packet, which passed {@link Segmenter#check}, a frame of the network, ready for the underlay. */
+    /** Encapsulates an IP packet that passed {@link Segmenter#check} for sending on the underlay. */
     public static void encap(PacketBatch batch, int index, int vni, long sourceMac, long destinationMac) {
         boolean ipv4 = IpHeader.version(batch.memory(), batch.start(index)) == 4;
         int type = ipv4 ? EthernetHeader.TYPE_IPV4 : EthernetHeader.TYPE_IPV6;
@@ -31,7 +31,7 @@ public final class VxlanEncap {
         }
     }
 
-    /** The same for an answer that has taken the place of what arrived: marks of congestion were for that. */
+    /** Encapsulates a reply that was written over a received packet, and clears the received packet's ECN mark. */
     static void encap(PacketBatch batch, int index, int vni, long sourceMac, long destinationMac, int type) {
         batch.setEcn(index, Ecn.NOT_ECT);
         write(batch, batch.prepend(index, OVERHEAD), vni, sourceMac, destinationMac, type);

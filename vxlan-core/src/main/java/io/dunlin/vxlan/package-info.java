@@ -1,7 +1,8 @@
 /**
- * The stages a packet passes and the table they look into: {@link io.dunlin.vxlan.IpCheck}, {@link io.dunlin.vxlan.ForwardingTable},
- * {@link io.dunlin.vxlan.VxlanEncap}, {@link io.dunlin.vxlan.VxlanDecap}, and what a node answers by itself. A stage is a final class
- * that takes packets of a batch; it knows no socket, no clock, no thread.
+ * The stages of the packet pipeline and the table they consult: {@link io.dunlin.vxlan.IpCheck},
+ * {@link io.dunlin.vxlan.ForwardingTable}, {@link io.dunlin.vxlan.VxlanEncap}, {@link io.dunlin.vxlan.VxlanDecap}, and
+ * the replies that a node generates itself. A stage is a final class that processes the packets of a batch, and uses no
+ * sockets, clocks or threads.
  */
 @NullMarked
 package io.dunlin.vxlan;

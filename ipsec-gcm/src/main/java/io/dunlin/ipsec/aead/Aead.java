@@ -3,34 +3,38 @@ package io.dunlin.ipsec.aead;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * AES-GCM (NIST SP 800-38D) with one key, with nonces of 12 and tags of 16 bytes. All memory is outside the heap. Engines in native
- * code allocate nothing; the others say what they do.
+ * AES-GCM (NIST SP 800-38D) with a fixed key, 12-byte nonces and 16-byte tags. All memory passed in must be off-heap.
+ * Native engines do not allocate; the others document what they allocate.
  *
- * <p>Belongs to one thread at a time. Never seal twice with one nonce: whoever sees both texts can forge from then on.
+ * <p>Not thread-safe. Never encrypt twice with the same nonce: an attacker who sees both ciphertexts can forge
+ * messages.
  */
 public interface Aead extends AutoCloseable {
     int NONCE_LENGTH = 12;
     int TAG_LENGTH = 16;
 
-    /** Where the nonce stands in what {@link #seal} and {@link #open} are told beside the text. */
+    /** The offset of the nonce in the parameter block passed to {@link #seal} and {@link #open}. */
     int NONCE = 0;
-    /** Where the additional data stands there. */
+    /** The offset of the additional authenticated data in the parameter block. */
     int AAD = 16;
 
     /**
-     * Encrypts a text, where it is or to another place, which spares who would have to copy it, and writes the tag behind it.
+     * Encrypts a plaintext and appends the tag. The output may replace the input, or go elsewhere to save the caller a
+     * copy.
      *
-     * @param memory holds {@code length} bytes of text from {@code from} on
-     * @param to where the result goes, with room for {@value #TAG_LENGTH} bytes more: {@code from}, or where neither touches the other
-     * @param beside the nonce, and from {@value #AAD} on {@code aadLength} bytes that are authenticated, too
+     * @param memory the memory that holds {@code length} bytes of plaintext at offset {@code from}
+     * @param to the output offset, with space for {@value #TAG_LENGTH} additional bytes; it must equal {@code from}, or
+     *     the output must not overlap the input
+     * @param beside the parameter block: the nonce, and {@code aadLength} bytes of additional authenticated data at
+     *     offset {@value #AAD}
      */
     void seal(Memory memory, int from, int length, int to, Memory beside, int aadLength);
 
     /**
-     * Decrypts a text where it is, if the tag behind it is right.
+     * Verifies the tag that follows a ciphertext, and decrypts the ciphertext in place.
      *
-     * @param length of the text without its tag
-     * @return whether it was. If not, what stands in the place of the text is of no use, and to be dropped
+     * @param length the length of the ciphertext, without the tag
+     * @return whether the tag is valid; if not, the contents of the buffer are undefined and must be discarded
      */
     boolean open(Memory memory, int at, int length, Memory beside, int aadLength);
 

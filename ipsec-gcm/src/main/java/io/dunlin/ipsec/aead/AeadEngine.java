@@ -2,16 +2,16 @@ package io.dunlin.ipsec.aead;
 
 import java.lang.foreign.MemorySegment;
 
-/** Something that computes AES-GCM. Thread-safe. */
+/** An implementation of AES-GCM. Thread-safe. */
 public interface AeadEngine {
-    /** As people know it, with its version, like {@code ipsec-mb 1.3.0}. */
+    /** Returns the engine's human-readable name and version, such as {@code ipsec-mb 1.3.0}. */
     String name();
 
     /**
-     * Prepares a key.
+     * Creates a cipher for a key.
      *
-     * @param key 16 or 32 bytes outside the heap; they may be wiped afterwards
-     * @throws IllegalArgumentException if it has another length
+     * @param key 16 or 32 off-heap bytes, which the caller may wipe afterwards
+     * @throws IllegalArgumentException if the key has any other length
      */
     Aead withKey(MemorySegment key);
 }

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The engines that this machine has, each of which gave right answers, with how fast they were. */
+/** The AES-GCM engines that are available on this machine and passed the self-test, with their measured speeds. */
 public final class AeadEngines {
-    /** Whether an engine can be used here. */
+    /** The result of checking whether an engine is available. */
     public sealed interface Probe {
         record Found(AeadEngine engine) implements Probe {}
 
@@ -15,17 +15,20 @@ public final class AeadEngines {
     }
 
     /**
-     * An engine that passed its test.
+     * An engine that passed the self-test.
      *
-     * @param nanosPerKilobyte to seal with AES-128, in a long text, the best of a few runs in a JVM that just started: good enough to choose by,
-     *     not to quote
+     * @param nanosPerKilobyte the time to encrypt one kilobyte of a long message with AES-128, as the best of a few
+     *     runs in a cold JVM; good enough to choose an engine, but not a benchmark result
      */
     public record Tested(AeadEngine engine, long nanosPerKilobyte) {}
 
-    /** An engine that is not loaded yet. */
+    /** An engine that has not been loaded yet. */
     private record Candidate(String name, Supplier<Probe> probe) {}
 
-    /** The fastest for packets first (docs/adr/0016). The JDK's is always there, so Bouncy Castle is taken by its name alone. */
+    /**
+     * The engines in order of speed on packets (docs/adr/0016). The JDK's is always available, so Bouncy Castle is used
+     * only if requested by name.
+     */
     private static final List<Candidate> CANDIDATES = List.of(
             new Candidate("ipsec-mb", IpsecMb::probe),
             new Candidate("OpenSSL", Openssl::probe),
@@ -41,9 +44,10 @@ public final class AeadEngines {
     }
 
     /**
-     * Returns the best engine for packets that this machine has: ipsec-mb, else OpenSSL, else the JDK's. It loads no other, where {@link #find} loads all.
+     * Returns the best available engine for packets: ipsec-mb, then OpenSSL, then the JDK's. Unlike {@link #find}, this
+     * method loads no further engines.
      *
-     * @throws IllegalStateException if it gives a wrong answer
+     * @throws IllegalStateException if the engine fails the self-test
      */
     public static AeadEngine loadBest() {
         for (Candidate candidate : CANDIDATES) {
@@ -51,14 +55,15 @@ public final class AeadEngines {
                 return SelfTest.checked(engine);
             }
         }
-        throw new AssertionError("the JDK's engine is always there");
+        throw new AssertionError("the JDK's engine is always available");
     }
 
     /**
-     * Returns the engine that {@link #named} would, and loads no other unless it is missing.
+     * Returns the same engine as {@link #named}, but loads other engines only if the requested one is unavailable.
      *
-     * @throws IllegalArgumentException if there is none, naming those that there are, and why others are missing
-     * @throws IllegalStateException if it gives a wrong answer
+     * @throws IllegalArgumentException if no such engine is available; the message lists the available engines and
+     *     explains why others are missing
+     * @throws IllegalStateException if the engine fails the self-test
      */
     public static AeadEngine load(String name) {
         for (Candidate candidate : CANDIDATES) {
@@ -70,10 +75,11 @@ public final class AeadEngines {
     }
 
     /**
-     * Loads all engines, and tries and measures those that are there; takes some tenths of a second.
+     * Loads, tests and measures all available engines. This takes a few tenths of a second.
      *
-     * @param nanoTime a monotonic clock, to measure by
-     * @throws IllegalStateException if one gives a wrong answer: a machine whose AES is wrong is not to be trusted with any
+     * @param nanoTime a monotonic clock for the measurements
+     * @throws IllegalStateException if any engine fails the self-test, because no engine can be trusted on a machine
+     *     that computes AES incorrectly
      */
     public static AeadEngines find(LongSupplier nanoTime) {
         var tested = new ArrayList<Tested>();
@@ -87,7 +93,7 @@ public final class AeadEngines {
         return new AeadEngines(List.copyOf(tested), List.copyOf(missing));
     }
 
-    /** In the order of preference: {@link #loadBest} takes the first. */
+    /** Returns the available engines in order of preference. {@link #loadBest} selects the first. */
     public List<Tested> tested() {
         return tested;
     }
@@ -96,7 +102,10 @@ public final class AeadEngines {
         return missing;
     }
 
-    /** The fastest, but Bouncy Castle by its name alone: interpreted, the JDK's is as slow, and twenty times faster once it is compiled. */
+    /**
+     * Returns the fastest engine other than Bouncy Castle. The JDK's engine is equally slow while interpreted, but
+     * twenty times faster once compiled.
+     */
     public AeadEngine fastest() {
         Tested best = tested.getFirst();
         for (Tested each : tested) {
@@ -108,9 +117,11 @@ public final class AeadEngines {
     }
 
     /**
-     * The engine whose name begins with {@code name}, in any case: {@code ipsec-mb}, {@code openssl}, {@code jdk}, {@code bouncy}.
+     * Returns the engine whose name starts with {@code name}, ignoring case: {@code ipsec-mb}, {@code openssl},
+     * {@code jdk} or {@code bouncy}.
      *
-     * @throws IllegalArgumentException if there is none, naming those that there are, and why others are missing
+     * @throws IllegalArgumentException if no such engine is available; the message lists the available engines and
+     *     explains why others are missing
      */
     public AeadEngine named(String name) {
         for (Tested each : tested) {
@@ -121,7 +132,7 @@ public final class AeadEngines {
         var names = tested.stream().map(each -> each.engine().name()).toList();
         var whyNot =
                 missing.stream().map(each -> each.engine() + ": " + each.why()).toList();
-        throw new IllegalArgumentException("no AEAD engine \"" + name + "\"; there are " + String.join(", ", names)
+        throw new IllegalArgumentException("no AEAD engine \"" + name + "\"; available: " + String.join(", ", names)
                 + (whyNot.isEmpty() ? "" : " (missing: " + String.join("; ", whyNot) + ")"));
     }
 

@@ -13,11 +13,14 @@ import org.bouncycastle.crypto.modes.GCMModeCipher;
 import org.bouncycastle.crypto.params.AEADParameters;
 import org.bouncycastle.crypto.params.KeyParameter;
 
-/** Bouncy Castle's AES-GCM, in plain Java: what the others are tested against. Slow, and allocates some kilobytes for each packet. */
+/**
+ * Bouncy Castle's pure-Java AES-GCM, the reference against which the other engines are tested. It is slow, and
+ * allocates a few kilobytes per packet.
+ */
 final class BouncyCastle implements AeadEngine {
     private BouncyCastle() {}
 
-    /** The engine, or why there is none. */
+    /** Returns the engine, or the reason why it is unavailable. */
     static AeadEngines.Probe probe() {
         try {
             Class.forName("org.bouncycastle.crypto.modes.GCMBlockCipher");
@@ -53,7 +56,7 @@ final class BouncyCastle implements AeadEngine {
             try {
                 crypt(true, memory, from, length, to, beside, aadLength);
             } catch (InvalidCipherTextException e) {
-                throw new IllegalStateException("Bouncy Castle did not encrypt " + length + " bytes", e);
+                throw new IllegalStateException("Bouncy Castle failed to encrypt " + length + " bytes", e);
             }
         }
 

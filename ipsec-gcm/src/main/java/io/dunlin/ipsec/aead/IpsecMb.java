@@ -15,23 +15,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Intel's multi-buffer library, the fastest there is on x86-64. Its functions are reached through a structure whose layout may change with each
- * version: one that is not {@linkplain IpsecMbVersion#isKnown known} is refused.
+ * Intel's multi-buffer crypto library, the fastest engine on x86-64. Its functions are reached through a structure
+ * whose layout can change between versions, so only {@linkplain IpsecMbVersion#isKnown known} versions are accepted.
  */
 final class IpsecMb implements AeadEngine {
-    /** The newer one first. */
+    /** The library file names, newest first. */
     private static final List<String> FILES = List.of("libIPSec_MB.so.2", "libIPSec_MB.so.1");
 
     private IpsecMb() {}
 
-    /** The engine, or why there is none. */
+    /** Returns the engine, or the reason why it is unavailable. */
     static AeadEngines.Probe probe() {
         NativeLibrary library = load();
         if (library == null) {
-            return missing("no " + String.join(" or ", FILES) + " here (Debian: libipsec-mb2 or libipsec-mb1)");
+            return missing("cannot find " + String.join(" or ", FILES) + " (Debian: libipsec-mb2 or libipsec-mb1)");
         }
         if (!version(library).isKnown()) {
-            return missing("version " + version(library) + "; the layouts of 1.3.0 and 2.0 are known");
+            return missing("version " + version(library) + " is not supported: expected 1.3.0 or 2.0");
         }
         String fault = Functions.FAULT;
         return fault == null ? new AeadEngines.Probe.Found(new IpsecMb()) : missing(fault);
@@ -41,7 +41,7 @@ final class IpsecMb implements AeadEngine {
         return new AeadEngines.Probe.Missing("ipsec-mb", why);
     }
 
-    /** Returns the newest library of a known version, or else any that there is. */
+    /** Returns the newest library with a known version, otherwise any installed library, or null if there is none. */
     private static @Nullable NativeLibrary load() {
         NativeLibrary unknown = null;
         for (String file : FILES) {
@@ -123,7 +123,10 @@ final class IpsecMb implements AeadEngine {
             }
         }
 
-        /** Whether the tag that was computed is the one at {@code at}. It takes as long if not: time must not tell how much of it is right. */
+        /**
+         * Returns whether the computed tag equals the one at {@code at}. The comparison runs in constant time to avoid
+         * a timing side channel.
+         */
         private boolean isTag(Memory memory, int at) {
             long difference =
                     (tag.hostI64(0) ^ memory.hostI64(at)) | (tag.hostI64(Long.BYTES) ^ memory.hostI64(at + Long.BYTES));
@@ -141,7 +144,7 @@ final class IpsecMb implements AeadEngine {
         }
     }
 
-    /** The library's functions for this processor. Used only once its version is known. */
+    /** The library's functions for this CPU. This class must be initialized only after the version has been checked. */
     private static final class Functions {
         // struct IMB_MGR and struct gcm_context_data, the same in all known versions (intel-ipsec-mb.h)
         private static final long GCM128_ENC = 256;
@@ -168,7 +171,7 @@ final class IpsecMb implements AeadEngine {
 
         private static final MemorySegment MANAGER;
         private static final boolean OVERLOOKS_VAES;
-        /** What is wrong with the library here, or null. */
+        /** The reason why the library cannot be used on this machine, or null. */
         static final @Nullable String FAULT;
 
         static {
@@ -182,7 +185,7 @@ final class IpsecMb implements AeadEngine {
                 int errno = (int) error.invokeExact(manager);
                 MANAGER = NativeLibrary.memory(manager.address(), MANAGER_SIZE); // small, and never freed
                 OVERLOOKS_VAES = VERSION.overlooksVaes((long) features.invokeExact());
-                FAULT = errno == 0 ? null : "it does not work on this processor: error " + errno;
+                FAULT = errno == 0 ? null : "initialization failed on this CPU: error " + errno;
             } catch (Throwable t) {
                 throw NativeLibrary.unexpected(t);
             }

@@ -1,9 +1,9 @@
 package io.dunlin.ipsec.aead;
 
 /**
- * A version of ipsec-mb, and what follows from it. The figures are those of its intel-ipsec-mb.h.
+ * A version of ipsec-mb and its version-dependent properties. The constants are from intel-ipsec-mb.h.
  *
- * @param number as {@code imb_get_version} returns it: a byte each for major, minor and patch
+ * @param number the result of {@code imb_get_version}: one byte each for major, minor and patch
  */
 record IpsecMbVersion(int number) {
 
@@ -14,7 +14,7 @@ record IpsecMbVersion(int number) {
     private static final long GFNI = 1L << 16;
     private static final long OSXSAVE = 1L << 27;
 
-    /** Whether the layout of its structures is known. */
+    /** Returns whether the structure layouts of this version are known. */
     boolean isKnown() {
         return number == 0x1_03_00 || isTwo();
     }
@@ -23,16 +23,16 @@ record IpsecMbVersion(int number) {
         return number >>> Byte.SIZE == 0x2_00;
     }
 
-    /** Bytes of {@code struct gcm_key_data}. */
+    /** Returns the size of {@code struct gcm_key_data}, in bytes. */
     long keyDataSize() {
         return isTwo() ? 1264 : 1008;
     }
 
     /**
-     * Whether the library passes over its fastest AES-GCM for this processor. It chooses the code of all its algorithms at once, and takes that for VAES only where there is GFNI too.
-     * AMD's Zen 3 has none, and AES-GCM needs none.
+     * Returns whether the library fails to select its fastest AES-GCM code for this CPU. It selects one code path for
+     * all algorithms, and uses VAES only if GFNI is also present. AMD Zen 3 lacks GFNI, which AES-GCM does not need.
      *
-     * @param features as {@code imb_get_feature_flags} returns them
+     * @param features the result of {@code imb_get_feature_flags}
      */
     boolean overlooksVaes(long features) {
         long needed = AVX2 | VAES | VPCLMULQDQ | OSXSAVE;

@@ -13,8 +13,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The JDK's own cipher: always there. It allocates about a kilobyte for each packet, and copies it to the heap and back, as it is faster
- * there. Its key is a copy on the heap that the JDK does not wipe.
+ * The JDK's AES-GCM, which is always available. It allocates about one kilobyte per packet, and copies each packet to
+ * the heap and back because the JDK is faster on arrays. The JDK keeps a heap copy of the key, which is not wiped.
  */
 final class JdkCipher implements AeadEngine {
     @Override
@@ -48,7 +48,7 @@ final class JdkCipher implements AeadEngine {
             try {
                 return Cipher.getInstance("AES/GCM/NoPadding");
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("a JDK without AES-GCM", e);
+                throw new IllegalStateException("this JDK does not provide AES-GCM", e);
             }
         }
 
@@ -60,7 +60,7 @@ final class JdkCipher implements AeadEngine {
                 int written = sealing.doFinal(in, 0, length, out, 0);
                 memory.put(to, out, 0, written);
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("the JDK did not encrypt " + length + " bytes", e);
+                throw new IllegalStateException("the JDK failed to encrypt " + length + " bytes", e);
             }
         }
 
@@ -74,7 +74,7 @@ final class JdkCipher implements AeadEngine {
             } catch (AEADBadTagException e) {
                 return false;
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("the JDK did not decrypt " + length + " bytes", e);
+                throw new IllegalStateException("the JDK failed to decrypt " + length + " bytes", e);
             }
         }
 

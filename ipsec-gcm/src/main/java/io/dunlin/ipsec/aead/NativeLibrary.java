@@ -8,11 +8,13 @@ import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
 import org.jspecify.annotations.Nullable;
 
-/** Loads a library and links its functions. The one class of the module that calls restricted methods. */
+/**
+ * Loads a native library and links its functions. This is the only class in the module that calls restricted methods.
+ */
 @SuppressWarnings("restricted")
 final class NativeLibrary {
     private static final Linker LINKER = Linker.nativeLinker();
-    /** For calls that take a microsecond at most and do not block: no transition of the thread's state. */
+    /** Skips the thread state transition. Only for non-blocking calls that take at most a microsecond. */
     private static final Linker.Option SHORT = Linker.Option.critical(false);
 
     private final SymbolLookup symbols;
@@ -21,7 +23,10 @@ final class NativeLibrary {
         this.symbols = symbols;
     }
 
-    /** The library of that file name, as the system's loader finds it; null if it does not. It stays loaded. */
+    /**
+     * Loads a library by file name through the system loader, or returns null if it is not found. The library is never
+     * unloaded.
+     */
     static @Nullable NativeLibrary load(String file) {
         try {
             return new NativeLibrary(SymbolLookup.libraryLookup(file, Arena.global()));
@@ -34,23 +39,23 @@ final class NativeLibrary {
         return LINKER.downcallHandle(symbols.findOrThrow(name), type);
     }
 
-    /** For a function that is called for each packet. */
+    /** Links a short, per-packet function as a critical call. */
     MethodHandle linkShort(String name, FunctionDescriptor type) {
         return LINKER.downcallHandle(symbols.findOrThrow(name), type, SHORT);
     }
 
-    /** The same, where the address is known. */
+    /** Links a short, per-packet function at a known address as a critical call. */
     static MethodHandle linkShort(MemorySegment function, FunctionDescriptor type) {
         return LINKER.downcallHandle(function, type, SHORT);
     }
 
-    /** The {@code size} bytes at an address that native code gave. */
+    /** Returns a segment of {@code size} bytes at an address obtained from native code. */
     static MemorySegment memory(long address, long size) {
         return MemorySegment.ofAddress(address).reinterpret(size);
     }
 
-    /** For the catch clause that {@code invokeExact} demands: a linked function throws nothing of its own. */
+    /** Wraps the throwable that {@code invokeExact} declares. A native function never throws. */
     static AssertionError unexpected(Throwable thrown) {
-        return new AssertionError("a downcall threw", thrown);
+        return new AssertionError("unexpected exception from a native call", thrown);
     }
 }

@@ -3,14 +3,17 @@ package io.dunlin.ipsec.aead;
 import io.dunlin.vxlan.wire.Memory;
 import java.util.Objects;
 
-/** Addresses that native code is told, after the one check of bounds that it gets. Whoever asks keeps the memory reachable meanwhile. */
+/**
+ * Computes bounds-checked addresses for native code, which does no checks of its own. The caller must keep the memory
+ * reachable during the native call.
+ */
 final class NativeText {
     private NativeText() {}
 
     /**
-     * Where a text of {@code length} bytes begins that has room for its tag.
+     * Returns the address of a message of {@code length} bytes, after checking that its tag also fits.
      *
-     * @param isClosed whether the key is gone, and with it the memory that it lay in
+     * @param isClosed whether the cipher has been closed and its key memory freed
      */
     static long address(Memory memory, long at, int length, boolean isClosed) {
         Objects.checkIndex(length, Integer.MAX_VALUE);
@@ -19,9 +22,9 @@ final class NativeText {
     }
 
     /**
-     * Where memory begins in which something is sealed, after {@link SealedText#check}.
+     * Returns the base address of the memory for an encryption whose offsets passed {@link SealedText#check}.
      *
-     * @param isClosed as above
+     * @param isClosed whether the cipher has been closed and its key memory freed
      */
     static long base(Memory memory, boolean isClosed) {
         if (isClosed) {
@@ -30,7 +33,7 @@ final class NativeText {
         return addressOf(memory);
     }
 
-    /** Where the nonce stands, with the additional data {@link Aead#AAD} bytes further on. */
+    /** Returns the address of the nonce. The additional authenticated data starts {@link Aead#AAD} bytes later. */
     static long besideAddress(Memory beside, int aadLength) {
         Objects.checkFromIndexSize(Aead.AAD, aadLength, beside.size());
         return addressOf(beside);
@@ -38,7 +41,8 @@ final class NativeText {
 
     private static long addressOf(Memory memory) {
         if (!memory.segment().isNative()) {
-            throw new IllegalArgumentException("memory on the heap, where the collector may move it");
+            throw new IllegalArgumentException(
+                    "expected off-heap memory: the garbage collector may move memory on the heap");
         }
         return memory.address();
     }

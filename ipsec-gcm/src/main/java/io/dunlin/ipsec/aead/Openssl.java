@@ -12,7 +12,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.ref.Reference;
 import java.util.Objects;
 
-/** OpenSSL's libcrypto, of version 3: on nearly every Linux. */
+/** OpenSSL's libcrypto version 3, which is installed on almost every Linux system. */
 final class Openssl implements AeadEngine {
     private static final String FILE = "libcrypto.so.3";
     private static final int MAJOR = 3;
@@ -23,16 +23,16 @@ final class Openssl implements AeadEngine {
         this.name = name;
     }
 
-    /** The engine, or why there is none. */
+    /** Returns the engine, or the reason why it is unavailable. */
     static AeadEngines.Probe probe() {
         NativeLibrary library = NativeLibrary.load(FILE);
         if (library == null) {
-            return new AeadEngines.Probe.Missing("OpenSSL", "no " + FILE + " here (Debian: libssl3)");
+            return new AeadEngines.Probe.Missing("OpenSSL", "cannot find " + FILE + " (Debian: libssl3)");
         }
         long version = version(library);
         long major = version >>> 28;
         if (major != MAJOR) {
-            return new AeadEngines.Probe.Missing("OpenSSL", "version " + major + "; 3 is the one that is known");
+            return new AeadEngines.Probe.Missing("OpenSSL", "version " + major + " is not supported: expected 3");
         }
         String text = "OpenSSL %d.%d.%d".formatted(major, version >>> 20 & 0xff, version >>> 4 & 0xff);
         return new AeadEngines.Probe.Found(new Openssl(text));
@@ -83,7 +83,7 @@ final class Openssl implements AeadEngine {
                         && Functions.finish(sealing, tag, written.address())
                         && Functions.tag(sealing, Functions.GET_TAG, tag);
                 if (!isDone) {
-                    throw new IllegalStateException("OpenSSL did not encrypt " + length + " bytes");
+                    throw new IllegalStateException("OpenSSL failed to encrypt " + length + " bytes");
                 }
             } finally {
                 Reference.reachabilityFence(memory);
@@ -101,7 +101,7 @@ final class Openssl implements AeadEngine {
                         && Functions.update(opening, text, written.address(), text, length)
                         && Functions.tag(opening, Functions.SET_TAG, text + length);
                 if (!isReady) {
-                    throw new IllegalStateException("OpenSSL did not decrypt " + length + " bytes");
+                    throw new IllegalStateException("OpenSSL failed to decrypt " + length + " bytes");
                 }
                 boolean isRight = Functions.finish(opening, text + length, written.address());
                 return isRight;
@@ -115,14 +115,16 @@ final class Openssl implements AeadEngine {
         public void close() {
             if (!isClosed) {
                 isClosed = true;
-                Functions.free(sealing); // which wipes its key
+                Functions.free(sealing); // also wipes the key
                 Functions.free(opening);
                 arena.close();
             }
         }
     }
 
-    /** EVP's functions, EVP_EncryptInit(3). Used only once the library's version is known. */
+    /**
+     * The EVP functions (EVP_EncryptInit(3)). This class must be initialized only after the version has been checked.
+     */
     private static final class Functions {
         static final int GET_TAG = 0x10;
         static final int SET_TAG = 0x11;
@@ -172,7 +174,7 @@ final class Openssl implements AeadEngine {
             }
             if (result != 1) {
                 free(context);
-                throw new IllegalStateException("OpenSSL refuses AES-GCM");
+                throw new IllegalStateException("OpenSSL failed to initialize AES-GCM");
             }
             return context;
         }
@@ -193,7 +195,7 @@ final class Openssl implements AeadEngine {
             }
         }
 
-        /** @param out where the result goes; 0 if {@code in} is additional data */
+        /** @param out the output address, or 0 if {@code in} is additional authenticated data */
         static boolean update(long context, long out, long written, long in, int length) {
             try {
                 return (int) UPDATE.invokeExact(context, out, written, in, length) == 1;
@@ -202,7 +204,7 @@ final class Openssl implements AeadEngine {
             }
         }
 
-        /** When it decrypts: whether the tag is right. */
+        /** Finishes the operation. For decryption, returns whether the tag is valid. */
         static boolean finish(long context, long out, long written) {
             try {
                 return (int) FINAL.invokeExact(context, out, written) == 1;

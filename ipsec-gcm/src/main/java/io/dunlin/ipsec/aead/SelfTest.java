@@ -8,14 +8,23 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.LongSupplier;
 
-/** Tries an engine once before it is trusted: right answers, a refusal of what was tampered with, and the time it takes. */
+/**
+ * Tests an engine before it is used: runs known-answer tests, checks that a tampered message is rejected, and measures
+ * the speed.
+ */
 final class SelfTest {
-    /** Long, so that the engine's work outweighs its call, which the JVM still interprets: short texts made OpenSSL the faster one. */
+    /**
+     * The message length for the measurement. It is large so that encryption outweighs the still interpreted call
+     * overhead; short messages made OpenSSL appear faster.
+     */
     private static final int TEXT_LENGTH = 64 << 10;
 
     private static final int RUNS = 20;
 
-    /** Test cases 4 and 16 of the GCM specification (McGrew and Viega): one text, one nonce and additional data, keys of both lengths. */
+    /**
+     * Test cases 4 and 16 of the GCM specification (McGrew and Viega), which use the same plaintext, nonce and
+     * additional data with both key lengths.
+     */
     private static final byte[] KEY_256 = hex("feffe9928665731c6d6a8f9467308308feffe9928665731c6d6a8f9467308308");
 
     private static final byte[] KEY_128 = hex("feffe9928665731c6d6a8f9467308308");
@@ -34,7 +43,7 @@ final class SelfTest {
         return HexFormat.of().parseHex(digits);
     }
 
-    /** Returns the engine if its answers are right, and throws {@link IllegalStateException} if not. */
+    /** Returns the engine if it passes the known-answer tests, and throws {@link IllegalStateException} otherwise. */
     static AeadEngine checked(AeadEngine engine) {
         try (var arena = Arena.ofConfined()) {
             check(engine, arena, KEY_128, SEALED_128);
@@ -43,7 +52,9 @@ final class SelfTest {
         }
     }
 
-    /** Nanoseconds that sealing a kilobyte takes, the best of {@value #RUNS} runs. */
+    /**
+     * Tests the engine and returns its time to encrypt one kilobyte in nanoseconds, as the best of {@value #RUNS} runs.
+     */
     static long run(AeadEngine engine, LongSupplier nanoTime) {
         try (var arena = Arena.ofConfined()) {
             return measure(checked(engine), arena, nanoTime);
@@ -65,7 +76,7 @@ final class SelfTest {
             memory.u8(expected.length - 1, ~expected[expected.length - 1]);
             if (!isSealed || !isOpened || aead.open(memory, 0, TEXT.length, beside, AAD.length)) {
                 throw new IllegalStateException(
-                        engine.name() + " gives wrong answers with a key of " + key.length + " bytes");
+                        engine.name() + " failed its self-test with a key of " + key.length + " bytes");
             }
         }
     }

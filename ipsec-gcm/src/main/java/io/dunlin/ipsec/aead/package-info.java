@@ -1,4 +1,4 @@
-/** AES-GCM by whichever engine the machine has. Keys lie outside the heap, and are wiped. */
+/** AES-GCM engines, selected according to what the machine provides. Keys are stored off-heap and wiped after use. */
 @NullMarked
 package io.dunlin.ipsec.aead;
 

@@ -6,16 +6,17 @@ import io.dunlin.ipsec.Spi;
 import java.util.Map;
 
 /**
- * By what packets go and come, at one moment. Immutable; the associations in it count on.
+ * An immutable snapshot of the security associations in use. The associations themselves keep updating their sequence
+ * numbers.
  *
- * <p>A worker takes up a new table before {@link RotationConfig#grace} is over: then the keys of associations that are no longer in it are wiped,
- * and who prepares one still gets an exception.
+ * <p>A worker must switch to a new table within {@link RotationConfig#grace}. After that, the keys of removed
+ * associations are wiped, and creating a cipher for one of them throws an exception.
  *
- * @param outbound by the peer's name, what is sent to it goes by; where there is none nothing may be sent
- * @param inbound by SPI, what may come
+ * @param outbound the outbound association for each peer name; nothing may be sent to a peer without one
+ * @param inbound the inbound associations by SPI
  */
 public record AssociationTable(Map<String, OutboundSa> outbound, Map<Spi, Inbound> inbound) {
-    /** What a peer may send by. */
+    /** An inbound association and the peer that may use it. */
     public record Inbound(String peer, InboundSa sa) {}
 
     public static final AssociationTable EMPTY = new AssociationTable(Map.of(), Map.of());

@@ -14,18 +14,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The security associations of one start of this node: at most one for each ring key, direction and start of a peer. Once made it is kept until
- * its ring key is retired, also while the peer is gone: made again it would count from 1 again, or forget what came. After that its ring key
- * never comes back, so it cannot be made again.
+ * The security associations of one incarnation of this node: at most one per ring key, direction and peer incarnation.
+ * An association is kept until its ring key is retired, even while the peer is gone, because recreating it would reset
+ * its sequence numbers or replay window. A retired ring key never returns, so its associations cannot be recreated.
  *
- * <p>SPIs are chosen by the receiver, one after the other, so no two of its associations have the same.
+ * <p>The receiver assigns SPIs sequentially, so they are unique among its associations.
  */
 final class Associations {
-    /** Starts of peers that associations are made for under one key; who floods us with starts gets none for the rest. */
+    /** The maximum number of peer incarnations per key. It bounds memory if a peer floods this node with boot IDs. */
     private static final int MAX_PER_KEY = 1 << 16;
-    /** Upper half of the SPIs. */
+    /** The high bit, which is set in every SPI that a node chooses. */
     private static final int OWN = 0x8000_0000;
-    /** RFC 6479 words: two workers may overtake each other by a batch each (docs/adr/0016). */
+    /**
+     * The replay window size (RFC 6479). It allows two workers to overtake each other by one batch each
+     * (docs/adr/0016).
+     */
     private static final int REPLAY_WINDOW = 4032;
 
     private final Incarnation self;
@@ -43,8 +46,8 @@ final class Associations {
     private record Ended(long nanos, List<SaKey> keys) {}
 
     /**
-     * @param packets that may go by one association
-     * @param firstSpi any number
+     * @param packets the maximum number of packets per association
+     * @param firstSpi an arbitrary starting value for SPIs
      */
     Associations(Incarnation self, long packets, int firstSpi) {
         this.self = self;
@@ -56,7 +59,10 @@ final class Associations {
         return self;
     }
 
-    /** What is sent to a peer under a key and an SPI that it offered; null if there is none, or it was made for another SPI. */
+    /**
+     * Returns the outbound association for a key and the SPI that the peer offered. Returns null if the limit is
+     * reached, or if the association was created for another SPI.
+     */
     @Nullable
     OutboundSa outbound(RingKey key, Incarnation peer, Spi spi) {
         OfKey of = byKey.computeIfAbsent(key.id(), _ -> new OfKey());
@@ -70,7 +76,7 @@ final class Associations {
         return sa != null && sa.spi().equals(spi) ? sa : null;
     }
 
-    /** What comes from a peer under a key; null if there are too many. */
+    /** Returns the inbound association for a key and a peer, or null if the limit is reached. */
     @Nullable
     InboundSa inbound(RingKey key, Incarnation peer) {
         OfKey of = byKey.computeIfAbsent(key.id(), _ -> new OfKey());
@@ -78,14 +84,14 @@ final class Associations {
         if (sa == null && of.inbound.size() < MAX_PER_KEY) {
             SaKey derived = key.derive(peer, self);
             of.keys.add(derived);
-            // 2^31 are more than one start needs, so none is given out again while it is in use
+            // One incarnation never needs 2^31 SPIs, so an SPI is not reissued while it is in use.
             sa = new InboundSa(new Spi(OWN | nextSpi++), derived, true, true, REPLAY_WINDOW);
             of.inbound.put(peer, sa);
         }
         return sa;
     }
 
-    /** What this node is ready to open of a peer. */
+    /** Returns the inbound associations to offer to a peer. */
     List<Offer> offers(KeyRing ring, Incarnation peer) {
         var offers = new ArrayList<Offer>();
         for (RingKey key : ring.keys()) {
@@ -97,7 +103,7 @@ final class Associations {
         return offers;
     }
 
-    /** By what packets go to these peers and come from them. */
+    /** Builds the table of outbound and inbound associations for the given peers. */
     AssociationTable table(KeyRing ring, Peers peers) {
         var sending = new HashMap<String, OutboundSa>();
         var receiving = new HashMap<Spi, AssociationTable.Inbound>();
@@ -119,7 +125,7 @@ final class Associations {
         return new AssociationTable(sending, receiving);
     }
 
-    /** What is sent to a peer by; null if nothing may be. */
+    /** Returns the association for sending to a peer, or null if nothing may be sent. */
     @Nullable
     OutboundSa chosen(KeyRing ring, Peer peer) {
         Incarnation incarnation = peer.incarnation();
@@ -132,7 +138,7 @@ final class Associations {
         return outbound(key, incarnation, spi);
     }
 
-    /** No more of this key's; the keys of its associations are wiped later, when no worker has them any more. */
+    /** Removes a key's associations. Their keys are wiped later, when no worker can still be using them. */
     void retire(KeyId key, long nowNanos) {
         OfKey of = byKey.remove(key);
         if (of != null) {
@@ -140,19 +146,22 @@ final class Associations {
         }
     }
 
-    /** No more of any: this node begins anew. */
+    /** Removes all associations, because this node is starting a new incarnation. */
     void retireAll(long nowNanos) {
         List.copyOf(byKey.keySet()).forEach(key -> retire(key, nowNanos));
     }
 
-    /** Wipes what was retired before so long. */
+    /** Wipes the keys that were retired at least {@code graceNanos} ago. */
     void wipe(long nowNanos, long graceNanos) {
         while (!ended.isEmpty() && nowNanos - ended.peek().nanos() >= graceNanos) {
             ended.remove().keys().forEach(SaKey::close);
         }
     }
 
-    /** One for this node's next start: what has ended is still to be wiped by it. */
+    /**
+     * Retires all associations and returns the instance for this node's next incarnation, which takes over the pending
+     * wipes.
+     */
     Associations anew(BootId boot, long nowNanos) {
         retireAll(nowNanos);
         var next = new Associations(new Incarnation(self.name(), boot), packets, nextSpi);

@@ -4,7 +4,10 @@ import io.dunlin.ipsec.KeyDerivation;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 
-/** What tells a node's starts apart: 16 random bytes, drawn when it starts, and whenever it may have been set back in time. Not a secret. */
+/**
+ * Identifies one incarnation of a node: 16 random bytes, generated at startup and whenever the node may have been
+ * restored from a snapshot. Not secret.
+ */
 public record BootId(long high, long low) {
     public static BootId random(RandomGenerator random) {
         return new BootId(random.nextLong(), random.nextLong());

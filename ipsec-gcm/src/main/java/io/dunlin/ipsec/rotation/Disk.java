@@ -4,25 +4,29 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What a key ring's file asks of a file system: one call each, so that a test can let the power fail between any two. */
+/**
+ * The file system operations that the key ring file needs. Each is a separate call, so that tests can simulate a power
+ * failure between any two.
+ */
 interface Disk {
-    /** Writes a new file that only its owner may read; one that is there goes. */
+    /** Writes a new file that only its owner can read, replacing any existing file. */
     void create(Path file, byte[] content) throws IOException;
 
-    /** The file's content outlives a failure of power from now on. */
+    /** Makes the file's contents durable (fsync). */
     void sync(Path file) throws IOException;
 
-    /** At once, for all who look: the old content of {@code to}, or that of {@code from}. */
+    /** Renames a file atomically: readers of {@code to} see either its old contents or those of {@code from}. */
     void rename(Path from, Path to) throws IOException;
 
-    /** Names in the directory outlive a failure of power from now on. */
+    /** Makes the directory's entries durable (fsync). */
     void syncDirectory(Path directory) throws IOException;
 
     /**
-     * A file's content, empty if there is none.
+     * Returns the contents of a file, or empty if it does not exist.
      *
-     * @param most bytes that it may have
-     * @throws KeyRingException if it has more, is no plain file, or others than its owner may use it
+     * @param most the maximum size, in bytes
+     * @throws KeyRingException if the file is larger, is not a regular file, or is accessible to users other than its
+     *     owner
      */
     Optional<byte[]> read(Path file, int most) throws IOException;
 }

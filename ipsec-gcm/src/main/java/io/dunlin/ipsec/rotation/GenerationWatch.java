@@ -3,11 +3,12 @@ package io.dunlin.ipsec.rotation;
 import java.time.Duration;
 
 /**
- * Notices that this machine may have been set back to a snapshot, after which a node must not go on with the sequence numbers it had: by the
- * generation that the hypervisor tells (VMGENID), or by the wall clock, which moved otherwise than the monotonic one. A clock that was merely
- * put right looks the same; beginning anew is always safe.
+ * Detects that this machine may have been restored from a snapshot, after which a node must not keep using its sequence
+ * numbers. There are two indicators: a change of the hypervisor's generation ID (VMGENID), and a jump of the wall clock
+ * relative to the monotonic clock. A clock correction also triggers detection, which is harmless because starting a new
+ * incarnation is always safe.
  *
- * <p>Belongs to one thread.
+ * <p>Not thread-safe.
  */
 public final class GenerationWatch {
     private final long toleranceNanos;
@@ -15,21 +16,21 @@ public final class GenerationWatch {
     private long aheadNanos;
     private long lastGeneration;
 
-    /** @param tolerance what the clocks may drift apart between two looks, like a few seconds */
+    /** @param tolerance the maximum drift between the two clocks from one check to the next, typically a few seconds */
     public GenerationWatch(Duration tolerance) {
         this.toleranceNanos = tolerance.toNanos();
     }
 
     /**
-     * To be asked often, and before anything is sealed after a pause.
+     * Checks for a snapshot restore. Call this frequently, and before encrypting anything after a pause.
      *
-     * @param nowNanos the monotonic clock
-     * @param wallMillis the wall clock
-     * @param generation what the hypervisor tells; always the same where none does
-     * @return whether something happened since it was asked last, so that the node needs a new boot id
+     * @param nowNanos the monotonic time, in nanoseconds
+     * @param wallMillis the wall-clock time, in milliseconds
+     * @param generation the hypervisor's generation ID, or a constant if there is none
+     * @return whether a restore may have happened since the last call, in which case the node needs a new boot ID
      */
     public boolean isSetBack(long nowNanos, long wallMillis, long generation) {
-        long ahead = wallMillis * 1_000_000 - nowNanos; // may wrap; only differences count
+        long ahead = wallMillis * 1_000_000 - nowNanos; // may overflow; only differences matter
         long drift = ahead - aheadNanos;
         boolean jumped = drift > toleranceNanos || drift < -toleranceNanos || generation != lastGeneration;
         boolean isSetBack = isStarted && jumped;

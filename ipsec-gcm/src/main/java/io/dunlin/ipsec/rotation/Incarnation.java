@@ -1,4 +1,4 @@
 package io.dunlin.ipsec.rotation;
 
-/** One life of a node: from one start to the next. */
+/** One run of a node, from one start to the next. */
 record Incarnation(String name, BootId boot) {}

@@ -1,19 +1,19 @@
 package io.dunlin.ipsec.rotation;
 
 /**
- * Names a key of the ring. Of two that were made for the same epoch, by two leaders who did not know of each other, the random tag tells which
- * is the later one: the same everywhere. Not a secret.
+ * Identifies a key in the ring. If two leaders independently create keys for the same epoch, the random tag orders them
+ * consistently on all nodes. Not secret.
  *
- * @param epoch 1 for a cluster's first key, one more for each that follows
- * @param tag random
+ * @param epoch 1 for a cluster's first key, incremented by each rotation
+ * @param tag a random tie-breaker
  */
 public record KeyId(long epoch, long tag) implements Comparable<KeyId> {
-    /** Beyond it nobody gets by turning keys; a bound for what arrives. */
+    /** An upper bound for received epochs, far beyond what key rotation can reach. */
     static final long MAX_EPOCH = 1L << 48;
 
     public KeyId {
         if (epoch < 1 || epoch > MAX_EPOCH) {
-            throw new IllegalArgumentException("key epoch " + epoch + ": allowed are 1 to " + MAX_EPOCH);
+            throw new IllegalArgumentException("key epoch " + epoch + ": expected 1 to " + MAX_EPOCH);
         }
     }
 

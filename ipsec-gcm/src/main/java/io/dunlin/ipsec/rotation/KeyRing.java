@@ -5,13 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a cluster as one node has them: the current one, which it sends by, during a rotation also the next, which it can receive by
- * already, and the previous, which it can receive by still. Two halves of a cluster that come together may add another of each.
+ * A node's copy of the cluster keys. The current key is used for sending. During a rotation the ring also holds the
+ * next and the previous key, which are used for receiving. When a network partition heals, the other side may
+ * contribute further keys.
  *
- * <p>Immutable, but for the end of a key: when it is retired it is wiped, in all rings that held it.
+ * <p>Immutable, except that retiring a key wipes it in every ring that holds it.
  */
 public final class KeyRing implements AutoCloseable {
-    /** Three in a rotation; the rest is for halves that come together. */
+    /** A rotation needs three keys. The remaining capacity is for merging partitions. */
     static final int MAX_KEYS = 8;
 
     public static final KeyRing EMPTY = new KeyRing(List.of(), null, 0);
@@ -24,10 +25,10 @@ public final class KeyRing implements AutoCloseable {
     private final long dueMillis;
 
     /**
-     * @param keys in ascending order
-     * @param current one of them; null if there are none
-     * @param dueMillis when the newest is to be followed by another, by the wall clock in milliseconds since 1970. State, not a timer: whoever
-     *     leads after a restart goes on from it
+     * @param keys the keys in ascending order
+     * @param current the ID of the current key, or null if there are no keys
+     * @param dueMillis the wall-clock time of the next rotation, in milliseconds since the epoch. It is stored as state
+     *     so that the schedule survives restarts and leader changes
      */
     KeyRing(List<RingKey> keys, @Nullable KeyId current, long dueMillis) {
         this.keys = List.copyOf(keys);
@@ -39,7 +40,7 @@ public final class KeyRing implements AutoCloseable {
         return keys.isEmpty();
     }
 
-    /** Whether no rotation is under way: there is the current key and no other. */
+    /** Returns whether the current key is the only one, meaning that no rotation is in progress. */
     boolean isSettled() {
         return keys.size() == 1;
     }
@@ -48,17 +49,17 @@ public final class KeyRing implements AutoCloseable {
         return keys.size() == MAX_KEYS;
     }
 
-    /** From the oldest to the newest. */
+    /** Returns the keys, oldest first. */
     List<RingKey> keys() {
         return keys;
     }
 
-    /** What this node prefers to send by; null if the ring is empty. */
+    /** Returns the ID of the key that this node prefers for sending, or null if the ring is empty. */
     public @Nullable KeyId current() {
         return current;
     }
 
-    /** The last in the order of keys; null if the ring is empty. */
+    /** Returns the ID of the newest key, or null if the ring is empty. */
     public @Nullable KeyId newest() {
         return keys.isEmpty() ? null : keys.getLast().id();
     }
@@ -67,7 +68,7 @@ public final class KeyRing implements AutoCloseable {
         return dueMillis;
     }
 
-    /** Null if it is not in the ring. */
+    /** Returns the key with the given ID, or null if it is not in the ring. */
     @Nullable
     RingKey key(KeyId id) {
         for (RingKey each : keys) {
@@ -78,13 +79,16 @@ public final class KeyRing implements AutoCloseable {
         return null;
     }
 
-    /** Whether a key is later than all that are here. Only such are ever added, so what was retired never comes back. */
+    /**
+     * Returns whether the given key is newer than all keys in the ring. Only such keys are added, so a retired key
+     * never returns.
+     */
     boolean isBehind(@Nullable KeyId id) {
         KeyId newest = newest();
         return id != null && (newest == null || id.isAfter(newest));
     }
 
-    /** With a newer key, to receive by; the first of all is the current one at once. */
+    /** Returns a ring with a newer key added for receiving. The very first key becomes current immediately. */
     KeyRing with(RingKey key, long due) {
         if (!isBehind(key.id()) || isFull()) {
             throw new IllegalArgumentException(key + " cannot be added to " + this);
@@ -94,15 +98,15 @@ public final class KeyRing implements AutoCloseable {
         return new KeyRing(more, current == null ? key.id() : current, due);
     }
 
-    /** Sends by a later key from now on. */
+    /** Returns a ring in which a newer key is the current one. */
     KeyRing promote(KeyId id) {
         if (key(id) == null || current != null && !id.isAfter(current)) {
-            throw new IllegalArgumentException("key " + id + " cannot follow in " + this);
+            throw new IllegalArgumentException("key " + id + " cannot become the current key of " + this);
         }
         return new KeyRing(keys, id, dueMillis);
     }
 
-    /** Without a key that was followed by another; wipes it. */
+    /** Returns a ring without a superseded key, and wipes that key. */
     KeyRing retire(KeyId id) {
         RingKey key = key(id);
         if (key == null || current == null || !current.isAfter(id)) {
@@ -118,12 +122,15 @@ public final class KeyRing implements AutoCloseable {
         return new KeyRing(keys, current, due);
     }
 
-    /** Keys for another purpose, one of each of these, the newest first: they turn as these do. Whoever asks for them wipes them. */
+    /**
+     * Derives one key for another purpose from each ring key, newest first, so that the derived keys rotate with the
+     * ring. The caller must wipe them.
+     */
     public List<byte[]> derived(String purpose) {
         return keys.reversed().stream().map(key -> key.derive(purpose)).toList();
     }
 
-    /** Names the keys, says nothing else of them. */
+    /** Returns the key IDs, without any key material. */
     @Override
     public String toString() {
         return "key ring " + keys.stream().map(RingKey::id).toList() + " current " + current;

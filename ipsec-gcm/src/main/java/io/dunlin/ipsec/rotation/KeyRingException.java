@@ -2,7 +2,7 @@ package io.dunlin.ipsec.rotation;
 
 import java.io.IOException;
 
-/** A file that is no key ring to be used, and why. */
+/** Thrown when a key ring file is invalid or unsafe to use. */
 public final class KeyRingException extends IOException {
     private static final long serialVersionUID = 1;
 

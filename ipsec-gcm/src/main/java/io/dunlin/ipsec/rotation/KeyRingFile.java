@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Where a node keeps its key ring: a file of mode 0600. Whenever it is cut off while it writes, what it reads afterwards is the old ring or the
- * new one. What keys a file system, a disk or a backup keeps of files that were replaced is beyond it.
+ * Stores a node's key ring in a file with mode 0600. Writes are atomic: after a crash, the file holds either the old
+ * ring or the new one. This class cannot erase old keys that the file system, the disk or a backup retains.
  */
 public final class KeyRingFile {
     private final Path file;
@@ -15,22 +15,22 @@ public final class KeyRingFile {
     private final Path directory;
     private final Disk disk;
 
-    /** @param file in a directory that is there, and that only the node's user can write to */
+    /** @param file a path in an existing directory that only the node's user can write to */
     public KeyRingFile(Path file) {
         this(file, new RealDisk());
     }
 
     KeyRingFile(Path file, Disk disk) {
         this.file = file.toAbsolutePath();
-        this.directory = this.file.resolveSibling("."); // of a file in the root, too
+        this.directory = this.file.resolveSibling("."); // also works for a file in the root directory
         this.temporary = this.file.resolveSibling(this.file.getFileName() + ".new");
         this.disk = disk;
     }
 
     /**
-     * The ring that was written last, empty if none ever was.
+     * Returns the most recently written ring, or empty if none was written.
      *
-     * @throws KeyRingException if the file is not to be used, and why; nothing of it is
+     * @throws KeyRingException if the file is invalid or unsafe; none of its keys are used
      */
     public Optional<KeyRing> read() throws IOException {
         try {
@@ -49,7 +49,7 @@ public final class KeyRingFile {
         }
     }
 
-    /** Puts a ring in the place of the one that is there. When it returns, no failure of power brings that back. */
+    /** Replaces the stored ring. The change is durable when this method returns. */
     public void write(KeyRing ring) throws IOException {
         byte[] content = KeyRingFormat.encode(ring);
         try {

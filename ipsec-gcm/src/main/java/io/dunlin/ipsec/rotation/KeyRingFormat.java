@@ -11,15 +11,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A key ring as bytes, for the file of one node.
- *
+ * The file format of a node's key ring.
  * <pre>
- * "DUNLINKR" │ version (1) │ due (8) │ keys: count (1) │ place of the current one (1)
+ * "DUNLINKR" │ version (1) │ due (8) │ key count (1) │ index of the current key (1)
  * each key: epoch (8) │ tag (8) │ length (1) │ key (16 or 32)
- * SHA-256 of all that (32)
+ * SHA-256 of all preceding bytes (32)
  * </pre>
  *
- * <p>The hash is there to tell a torn file, not a forged one: who can write the file can read it.
+ * <p>The hash detects corruption, not forgery: anyone who can write the file can also read the keys.
  */
 final class KeyRingFormat {
     private static final byte[] MAGIC = "DUNLINKR".getBytes(US_ASCII);
@@ -31,7 +30,7 @@ final class KeyRingFormat {
 
     private KeyRingFormat() {}
 
-    /** Holds keys: to be wiped. */
+    /** Encodes a ring. The result contains keys, so the caller must wipe it. */
     static byte[] encode(KeyRing ring) {
         int length = HEADER + HASH;
         int current = 0;
@@ -57,27 +56,29 @@ final class KeyRingFormat {
         return out.put(hash(out.array(), length - HASH)).array();
     }
 
-    /** @throws KeyRingException if these bytes are no such ring, whole and of a version that is known */
+    /** @throws KeyRingException if the bytes are not a complete key ring of a supported version */
     static KeyRing decode(byte[] data) throws KeyRingException {
         if (data.length < HEADER + HASH || data.length > MAX_LENGTH) {
-            throw new KeyRingException(data.length + " bytes; a key ring has " + (HEADER + HASH) + " to " + MAX_LENGTH);
+            throw new KeyRingException(
+                    data.length + " bytes: expected a key ring of " + (HEADER + HASH) + " to " + MAX_LENGTH);
         }
         if (!Arrays.equals(data, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-            throw new KeyRingException("no key ring: it begins with something else");
+            throw new KeyRingException("not a key ring: wrong magic number");
         }
         if (data[MAGIC.length] != VERSION) {
-            throw new KeyRingException("version " + (data[MAGIC.length] & 0xff) + " is not known, " + VERSION + " is");
+            throw new KeyRingException(
+                    "version " + (data[MAGIC.length] & 0xff) + " is not supported: expected " + VERSION);
         }
         int end = data.length - HASH;
         if (!Arrays.equals(hash(data, end), Arrays.copyOfRange(data, end, data.length))) {
-            throw new KeyRingException("torn or damaged: its hash is wrong");
+            throw new KeyRingException("truncated or damaged: its hash does not match");
         }
         var keys = new ArrayList<RingKey>();
         try {
             return read(ByteBuffer.wrap(data, MAGIC.length + 1, end - MAGIC.length - 1), keys);
         } catch (IllegalArgumentException | BufferUnderflowException e) {
             keys.forEach(RingKey::close);
-            throw new KeyRingException("malformed, though its hash is right: " + e);
+            throw new KeyRingException("malformed, although its hash matches: " + e);
         }
     }
 
@@ -100,7 +101,7 @@ final class KeyRingFormat {
             keys.add(new RingKey(id, key));
         }
         if (in.hasRemaining()) {
-            throw new IllegalArgumentException(in.remaining() + " bytes too many");
+            throw new IllegalArgumentException(in.remaining() + " trailing bytes");
         }
         return new KeyRing(keys, keys.isEmpty() ? null : keys.get(current).id(), due);
     }
@@ -111,7 +112,7 @@ final class KeyRingFormat {
             sha.update(data, 0, length);
             return sha.digest();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a JDK without SHA-256", e);
+            throw new IllegalStateException("this JDK does not provide SHA-256", e);
         }
     }
 }

@@ -4,17 +4,17 @@ import java.util.Collection;
 import java.util.Comparator;
 
 /**
- * Who makes new keys. All that know of the same members must name the same one; while they do not, two may make a key each, which costs a
- * rotation more and nothing else.
+ * Selects the node that generates new keys. Nodes with the same member list must select the same leader. While member
+ * lists differ, two nodes may each generate a key, which only costs one extra rotation.
  */
 @FunctionalInterface
 public interface LeaderRule {
-    /** The member that has been up the longest, of several the first by name. */
+    /** Selects the member with the longest uptime, breaking ties by name. */
     LeaderRule LONGEST_LIVED = living -> living.stream()
             .min(Comparator.comparingLong(Member::since).thenComparing(Member::name))
             .map(Member::name)
             .orElse("");
 
-    /** The name of the leader among living members. */
+    /** Returns the name of the leader among the live members. */
     String leader(Collection<Member> living);
 }

@@ -1,6 +1,8 @@
 package io.dunlin.ipsec.rotation;
 
-/** Bytes that are no message. Has no stack trace: it is made for hostile input, whose rate others decide. */
+/**
+ * Thrown when a message cannot be decoded. It has no stack trace, because an attacker controls how often it is thrown.
+ */
 final class MalformedMessageException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -1,9 +1,10 @@
 package io.dunlin.ipsec.rotation;
 
 /**
- * A node that is alive, as gossip has it.
+ * A live node, as reported by gossip.
  *
- * @param name unique in the cluster
- * @param since when it started, in milliseconds since 1970 by its own clock, or what else orders members by age, the same everywhere
+ * @param name the node's name, unique in the cluster
+ * @param since the node's start time in milliseconds since the epoch by its own clock, or any other value that orders
+ *     members by age consistently on all nodes
  */
 public record Member(String name, long since) {}

@@ -1,17 +1,21 @@
 package io.dunlin.ipsec.rotation;
 
-/** Where a {@link Rotation} acts. Called on its thread, from within its methods, which must not be called from here. */
+/**
+ * Receives the side effects of a {@link Rotation}. Its methods are called on the rotation's thread and must not call
+ * back into the rotation.
+ */
 public interface Outlet {
     /**
-     * Sends a message to a member, over a channel that is encrypted; it may be lost, and may overtake others. It may hold a key.
+     * Sends a message to a member. The channel must be encrypted, because the message may contain a key. It may lose
+     * and reorder messages.
      *
-     * @param message the receiver's from now on
+     * @param message the encoded message, whose ownership passes to the callee
      */
     void send(String to, byte[] message);
 
-    /** Keeps the ring for the next start, in the place of the one before. */
+    /** Persists the ring for the next start, replacing the previous one. */
     void store(KeyRing ring);
 
-    /** From now on packets go and come by this table. */
+    /** Makes the data path use this table from now on. */
     void publish(AssociationTable table);
 }

@@ -8,18 +8,21 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Another node: what it said, and what it was told. */
+/** The key rotation state for one other node: the status last received from it, and the status sent to it. */
 final class Peer {
     private final String name;
 
     private boolean isLiving;
 
-    // ---- what it said
+    // ---- received from the peer
 
     @Nullable
     private Incarnation incarnation;
 
-    /** Another start that spoke in its name: a new one, or an old one whose words come late. */
+    /**
+     * Another boot ID that has used the peer's name: either a new incarnation, or an old one whose messages were
+     * delayed.
+     */
     @Nullable
     private BootId claimant;
 
@@ -36,7 +39,7 @@ final class Peer {
     private List<Offer> offers = List.of();
     private boolean wantsRotation;
 
-    // ---- what it was told
+    // ---- sent to the peer
 
     @Nullable
     private Word word;
@@ -50,7 +53,7 @@ final class Peer {
     @Nullable
     private KeyId chosen;
 
-    // ---- what packets go and come by
+    // ---- the peer's entries in the association table
 
     @Nullable
     private Incarnation tabled;
@@ -58,7 +61,7 @@ final class Peer {
     @Nullable
     private OutboundSa sendingBy;
 
-    /** What is said to a peer until it changes. */
+    /** The state advertised to a peer, which is repeated in every status until it changes. */
     record Word(
             @Nullable BootId to,
             boolean wantsRotation,
@@ -66,7 +69,7 @@ final class Peer {
             @Nullable KeyId sendsBy,
             List<Offer> offers) {}
 
-    /** @param number what is told to it counts on from there */
+    /** @param number the value from which the sequence numbers of statuses sent to the peer continue */
     Peer(String name, long number) {
         this.name = name;
         this.number = number;
@@ -80,13 +83,13 @@ final class Peer {
         return name;
     }
 
-    /** Null until it said something. */
+    /** Returns the peer's incarnation, or null until a status has been received. */
     @Nullable
     Incarnation incarnation() {
         return incarnation;
     }
 
-    /** It is a member that is alive, and speaks of keys. Others are not waited for. */
+    /** Returns whether the peer is alive and has sent a status. A rotation waits only for such peers. */
     boolean counts() {
         return isLiving && incarnation != null;
     }
@@ -111,7 +114,10 @@ final class Peer {
         isLiving = living;
     }
 
-    /** Nothing is sent to it until it says, having heard of it, that what it said still holds: one of us was away. */
+    /**
+     * Suspends traffic to the peer until it acknowledges a new status, confirming that its offers are still valid. Used
+     * after either side was unreachable or paused.
+     */
     void needConfirmation() {
         confirmedFrom = ++number;
         isUrgent = true;
@@ -121,9 +127,12 @@ final class Peer {
         return acknowledged >= confirmedFrom;
     }
 
-    // ------------------------------------------------------------------ what it says
+    // ------------------------------------------------------------------ received statuses
 
-    /** False if it said more since, or may be another start than the one that lives: then that is the {@link #claimant}. */
+    /**
+     * Applies a received status. Returns false if it is outdated, or comes from an unverified incarnation, which then
+     * becomes the {@link #claimant}.
+     */
     boolean take(Status status, BootId ownBoot) {
         if (incarnation == null || isProven(status, ownBoot)) {
             meet(status.from());
@@ -138,7 +147,7 @@ final class Peer {
         newest = status.newest();
         wantsRotation = status.wantsRotation();
         if (ownBoot.equals(status.to())) {
-            // no more than was said: a number of its own invention must not count as seen for ever
+            // Cap at the last number sent, so that an invented number cannot acknowledge future statuses.
             acknowledged = Math.max(acknowledged, Math.min(status.seen(), number));
             offers = status.offers();
             sendsBy = status.sendsBy();
@@ -159,7 +168,9 @@ final class Peer {
         }
     }
 
-    /** Only a start that lives can have heard what it was told since it claimed to. */
+    /**
+     * Returns whether the claimant acknowledged a status sent after its claim, which only a live incarnation can do.
+     */
     private boolean isProven(Status status, BootId ownBoot) {
         return status.from().equals(claimant)
                 && ownBoot.equals(status.to())
@@ -167,18 +178,18 @@ final class Peer {
                 && status.seen() <= number;
     }
 
-    /** Null if the start that is known is the only one that speaks. */
+    /** Returns the unverified boot ID that claims to be this peer, or null if there is none. */
     @Nullable
     BootId claimant() {
         return claimant;
     }
 
-    /** What a claimant has to answer to. */
+    /** Returns the status that a claimant must acknowledge to prove that it is alive. */
     Status challenge(BootId ownBoot, BootId claims) {
         return new Status(ownBoot, claims, number, claimantNumber, true, false, null, null, List.of());
     }
 
-    /** One of both lives a new life: what they agreed on is void. */
+    /** Discards the negotiated state, because one of the two nodes has a new incarnation. */
     void forgetPair() {
         offers = List.of();
         sendsBy = null;
@@ -197,7 +208,7 @@ final class Peer {
         return null;
     }
 
-    /** Whether it may yet send by a key that was offered to it. */
+    /** Returns whether the peer may still send with a key that was offered to it. */
     boolean maySendBy(KeyId key) {
         return sendsBy == null || !sendsBy.isAfter(key);
     }
@@ -206,11 +217,12 @@ final class Peer {
         return key.equals(sendsBy);
     }
 
-    // ------------------------------------------------------------------ what it is told
+    // ------------------------------------------------------------------ sent statuses
 
     /**
-     * The key to send to it by: the current one if it offers that, else the newest that it offers; never one before the last, as it may have
-     * ceased to receive by those. Null if there is none.
+     * Selects the key for sending to the peer: the current key if the peer offers it, otherwise the newest that it
+     * offers. A key older than the last selection is never chosen, because the peer may have stopped accepting it.
+     * Returns null if no key qualifies.
      */
     @Nullable
     KeyId choose(KeyRing ring) {
@@ -228,7 +240,10 @@ final class Peer {
         return best;
     }
 
-    /** Whether it has heard more of this start than was said: then that was said in a future that this machine was set back from. */
+    /**
+     * Returns whether the peer acknowledges a status that this incarnation has not sent yet, which means that this
+     * machine was restored from a snapshot.
+     */
     boolean remembersMore(Status status, BootId ownBoot) {
         return incarnation != null
                 && incarnation.boot().equals(status.from())
@@ -236,18 +251,21 @@ final class Peer {
                 && status.seen() > number;
     }
 
-    /** To be told where this node stands once more, and to answer. */
+    /** Schedules a status that the peer must acknowledge, even though nothing has changed. */
     void ask() {
         number++;
         isUrgent = true;
     }
 
-    /** It asked for an answer. */
+    /** Schedules the reply that the peer requested. */
     void needAnswer() {
         isUrgent = true;
     }
 
-    /** True if the table has something else of it: packets come from another of its starts, or go by another association. */
+    /**
+     * Records the peer's incarnation and outbound association, and returns whether either changed, so that the table
+     * must be rebuilt.
+     */
     boolean setTabled(@Nullable OutboundSa by) {
         boolean isNew = !Objects.equals(incarnation, tabled) || by != sendingBy;
         tabled = incarnation;
@@ -255,7 +273,7 @@ final class Peer {
         return isNew;
     }
 
-    /** True if it is something new. */
+    /** Sets the advertised state and returns whether it changed. */
     boolean setWord(Word next) {
         if (next.equals(word)) {
             return false;
@@ -266,7 +284,7 @@ final class Peer {
         return true;
     }
 
-    /** Whether something is to be said, for the first time or again. */
+    /** Returns whether a status must be sent or retransmitted. */
     boolean isDue(long nowNanos, long retryNanos) {
         return isUrgent || acknowledged < number && nowNanos - saidNanos >= retryNanos;
     }

@@ -12,14 +12,17 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All other nodes that are or were members, and what follows from what they said together. */
+/** All current and former peers, with queries over their combined state. */
 final class Peers implements Iterable<Peer> {
-    private final NavigableMap<String, Peer> byName = new TreeMap<>(); // in an order that is the same in each run
+    private final NavigableMap<String, Peer> byName = new TreeMap<>(); // sorted, so that iteration is deterministic
 
-    /** Of all that were told to peers that are forgotten: one that comes back remembers what it was told. */
+    /**
+     * The highest status number sent to any forgotten peer. New entries continue from it, because a returning peer
+     * remembers the old numbers.
+     */
     private long numbers;
 
-    /** These are alive, and no others. */
+    /** Marks the named peers as alive and all others as not alive. */
     void setLiving(Set<String> names) {
         names.forEach(name -> byName.computeIfAbsent(name, each -> new Peer(each, numbers)));
         byName.values().forEach(peer -> peer.setLiving(names.contains(peer.name())));
@@ -38,7 +41,8 @@ final class Peers implements Iterable<Peer> {
     }
 
     /**
-     * All, beginning behind that name: each node speaks to others in another order, so that not all speak to one at a time.
+     * Returns all peers, starting at the given name and wrapping around. Each node thus uses a different order, so that
+     * they do not all contact the same peer at once.
      */
     Iterable<Peer> after(String name) {
         return () -> Stream.concat(byName.tailMap(name).values().stream(), byName.headMap(name).values().stream())
@@ -50,22 +54,25 @@ final class Peers implements Iterable<Peer> {
         return byName.values().iterator();
     }
 
-    /** Those that are waited for. */
+    /** Returns the peers that a rotation waits for. */
     private Collection<Peer> counted() {
         return byName.values().stream().filter(Peer::counts).toList();
     }
 
-    /** Whether all that are alive have said something, so that {@link #areHeardUpTo} leaves out nobody. */
+    /** Returns whether every live peer has sent a status, so that {@link #areHeardUpTo} covers all of them. */
     boolean haveAllSpoken() {
         return byName.values().stream().allMatch(peer -> !peer.isLiving() || peer.counts());
     }
 
-    /** Whether none of them may know of something that this node does not. */
+    /** Returns whether all participating peers have a confirmed status and none has a newer key than the ring. */
     boolean areHeardUpTo(KeyRing ring) {
         return counted().stream().allMatch(peer -> peer.isConfirmed() && !ring.isBehind(peer.newest()));
     }
 
-    /** Whether one asks for a rotation, and means the key that is the newest here: an older one has been followed already. */
+    /**
+     * Returns whether any peer requests a rotation of this ring's newest key. Requests for older keys have already been
+     * satisfied.
+     */
     boolean wantRotation(KeyRing ring) {
         return counted().stream()
                 .anyMatch(peer -> peer.wantsRotation()
@@ -73,7 +80,7 @@ final class Peers implements Iterable<Peer> {
                         && peer.newest().equals(ring.newest()));
     }
 
-    /** One of those that count; empty if there is none. */
+    /** Returns a random participating peer, or empty if there is none. */
     Optional<Peer> random(RandomGenerator random) {
         List<Peer> all = List.copyOf(counted());
         return all.isEmpty() ? Optional.empty() : Optional.of(all.get(random.nextInt(all.size())));
@@ -87,12 +94,15 @@ final class Peers implements Iterable<Peer> {
         return counted().stream().anyMatch(peer -> peer.maySendBy(key));
     }
 
-    /** Those that have a newer key. */
+    /** Returns the peers that have a newer key than the ring. */
     List<Peer> aheadOf(KeyRing ring) {
         return counted().stream().filter(peer -> ring.isBehind(peer.newest())).toList();
     }
 
-    /** Those that a rotation under way waits for: they do not offer the newest key yet or, when all do, still send by an older one. */
+    /**
+     * Returns the peers that the current rotation is waiting for: those that do not offer the newest key yet or, once
+     * all do, those that still send with an older key.
+     */
     List<String> behind(KeyRing ring) {
         KeyId newest = ring.newest();
         if (newest == null) {

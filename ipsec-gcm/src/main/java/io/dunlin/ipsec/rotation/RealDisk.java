@@ -20,20 +20,20 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 
-/** The disk of this machine, whose file system has POSIX permissions. */
+/** The local file system, which must support POSIX permissions. */
 final class RealDisk implements Disk {
     private static final Set<PosixFilePermission> PRIVATE = Set.of(OWNER_READ, OWNER_WRITE);
 
     @Override
     public void create(Path file, byte[] content) throws IOException {
-        Files.deleteIfExists(file); // what a write that was cut off left
+        Files.deleteIfExists(file); // left over from an interrupted write
         try (var channel =
                 FileChannel.open(file, Set.of(CREATE_NEW, WRITE), PosixFilePermissions.asFileAttribute(PRIVATE))) {
             var rest = ByteBuffer.wrap(content);
             while (rest.hasRemaining()) {
                 channel.write(rest);
             }
-        } catch (IOException e) { // "No space left on device" alone does not say which
+        } catch (IOException e) { // Add the path, which messages such as "No space left on device" omit.
             throw new IOException("cannot write " + file + ": " + e.getMessage(), e);
         }
     }
@@ -66,17 +66,17 @@ final class RealDisk implements Disk {
             return Optional.empty();
         }
         if (!attributes.isRegularFile()) {
-            throw new KeyRingException("no plain file");
+            throw new KeyRingException("not a regular file");
         }
         if (!PRIVATE.containsAll(attributes.permissions())) {
             throw new KeyRingException(
                     "mode " + PosixFilePermissions.toString(attributes.permissions())
-                            + ", where rw------- is needed: others may have read the keys. Remove it, and the cluster makes new ones");
+                            + ", expected rw-------: other users may have read the keys. Delete the file, and the cluster generates new keys");
         }
         try (var in = Files.newInputStream(file, READ, NOFOLLOW_LINKS)) {
             byte[] content = in.readNBytes(most + 1);
             if (content.length > most) {
-                throw new KeyRingException("longer than the " + most + " bytes that a key ring may have");
+                throw new KeyRingException("longer than the maximum key ring size of " + most + " bytes");
             }
             return Optional.of(content);
         }

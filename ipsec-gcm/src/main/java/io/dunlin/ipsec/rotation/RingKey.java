@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * A key of the ring. No packet is sealed with it: keys of security associations are derived from it. Lies outside the heap, and is wiped when
- * closed.
+ * A key in the ring. It never encrypts packets directly; the keys of security associations are derived from it. The key
+ * is stored off-heap and wiped on close.
  */
 public final class RingKey implements AutoCloseable {
     static final int SHORT = 16;
@@ -22,9 +22,9 @@ public final class RingKey implements AutoCloseable {
     private final MemorySegment key;
 
     /**
-     * Takes what is in an array, which is wiped.
+     * Copies the key from an array, and wipes the array.
      *
-     * @param key 16 or 32 bytes
+     * @param key the key, 16 or 32 bytes
      */
     public RingKey(KeyId id, byte[] key) {
         checkLength(key.length);
@@ -34,7 +34,7 @@ public final class RingKey implements AutoCloseable {
         Arrays.fill(key, (byte) 0);
     }
 
-    /** A new one, of so many bytes. */
+    /** Generates a random key of {@code length} bytes. */
     static RingKey random(KeyId id, int length, RandomGenerator random) {
         var key = new byte[length];
         random.nextBytes(key);
@@ -43,7 +43,7 @@ public final class RingKey implements AutoCloseable {
 
     static void checkLength(int length) {
         if (!isLength(length)) {
-            throw new IllegalArgumentException("a ring key of " + length + " bytes; allowed are 16 and 32");
+            throw new IllegalArgumentException("a ring key of " + length + " bytes: expected 16 or 32");
         }
     }
 
@@ -59,12 +59,12 @@ public final class RingKey implements AutoCloseable {
         return (int) key.byteSize();
     }
 
-    /** The key's bytes; whoever asks for them wipes them. */
+    /** Returns a copy of the key bytes, which the caller must wipe. */
     byte[] copy() {
         return key.toArray(JAVA_BYTE);
     }
 
-    /** The key of what {@code sender} sends to {@code receiver}. */
+    /** Derives the key for traffic from {@code sender} to {@code receiver}. */
     SaKey derive(Incarnation sender, Incarnation receiver) {
         byte[] bytes = copy();
         try {
@@ -80,7 +80,7 @@ public final class RingKey implements AutoCloseable {
         }
     }
 
-    /** The key of another purpose, which all have in common that have this one; whoever asks for it wipes it. */
+    /** Derives a key for another purpose, which is the same for all holders of this key. The caller must wipe it. */
     byte[] derive(String purpose) {
         byte[] bytes = copy();
         try {
@@ -90,7 +90,7 @@ public final class RingKey implements AutoCloseable {
         }
     }
 
-    /** Says nothing of the key. */
+    /** Returns the key ID, without any key material. */
     @Override
     public String toString() {
         return "ring key " + id;

@@ -14,25 +14,31 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * One node's part in turning the cluster's key. A rotation runs so:
- *
+ * One node's state machine for rotating the cluster key. A rotation has four steps:
  * <ol>
- *   <li>The leader makes a key when the newest is due, and tells all that it has a newer one. Who lacks it fetches it, from whoever said so.
- *   <li>Who has it makes an inbound association by it for each peer, and <em>offers</em> it to that peer, with the SPI. An offer is the
- *       acknowledgement: nothing is ever sent by an association that its receiver did not offer.
- *   <li>When all living peers offer it, a node switches: the new key is its current one, which it sends by, and it tells so.
- *   <li>When no living peer sends by the old key any more, and the grace time has passed, it is retired and wiped.
+ *   <li>When a rotation is due, the leader generates a key and announces that it has a newer one. Nodes that lack the
+ *       key fetch it from any node that has announced it.
+ *   <li>A node that has the key creates an inbound association with it for each peer, and <em>offers</em> that
+ *       association's SPI to the peer. The offer serves as the acknowledgement: a node never sends with an association
+ *       that the receiver has not offered.
+ *   <li>When all live peers offer the new key, the node makes it the current key, sends with it, and announces that.
+ *   <li>When no live peer sends with the old key and the grace period has passed, the old key is retired and wiped.
  * </ol>
  *
- * <p>Each node does that by itself, from what each peer told it last; the leader only makes the key. So it may fail at any moment, and so may
- * anyone: who is not alive is not waited for, and who comes back fetches the newest key, and has nothing to send by until it is offered something.
+ * <p>Each node performs these steps independently, based on each peer's latest status; the leader only generates the
+ * key. Any node, including the leader, may therefore fail at any time. A rotation does not wait for dead nodes. A node
+ * that returns fetches the newest key, and cannot send until it receives offers.
  *
- * <p>Belongs to one thread. Time comes with each call: {@code nowNanos} from a monotonic clock, {@code wallMillis} since 1970.
+ * <p>Not thread-safe. Time is passed as arguments: {@code nowNanos} from a monotonic clock, and {@code wallMillis} in
+ * milliseconds since the epoch.
  */
 public final class Rotation implements AutoCloseable {
-    private static final int HARD_LIMIT = 2; // times the packets after which an association asks for new keys
+    private static final int HARD_LIMIT = 2; // as a multiple of the packet count that triggers a rotation
 
-    /** Messages sent at a tick beside answers: what all nodes of a large cluster tell all others at once must fit their sockets' buffers. */
+    /**
+     * The maximum number of messages per tick, not counting replies. It keeps socket buffers from overflowing when all
+     * nodes of a large cluster announce a change at once.
+     */
     private static final int BURST = 256;
 
     private final RotationConfig config;
@@ -50,13 +56,16 @@ public final class Rotation implements AutoCloseable {
     private AssociationTable table = AssociationTable.EMPTY;
     private boolean isTableOld;
 
-    /** Whether what is said to all has to be looked at again; what one peer said changes only what is said to it. */
+    /**
+     * Whether the state advertised to all peers must be recomputed. A status from one peer affects only what is
+     * advertised to that peer.
+     */
     private boolean areWordsOld;
 
     private boolean isSetBack;
     private long askedNanos;
 
-    /** Whether the members that were told are all there are, as far as that can be known. */
+    /** Whether the member list is believed to be complete. */
     private boolean areAllKnown;
 
     private boolean isStarted;
@@ -69,10 +78,10 @@ public final class Rotation implements AutoCloseable {
     private long malformed;
 
     /**
-     * @param name of this node
-     * @param boot of this start
-     * @param ring what {@link KeyRingFile} kept, or the empty one; belongs to this from now on
-     * @param random for keys: what an attacker cannot guess, in a node
+     * @param name the name of this node
+     * @param boot the boot ID of this incarnation
+     * @param ring the ring loaded from {@link KeyRingFile}, or the empty ring; this object takes ownership of it
+     * @param random the source of key material, which must be cryptographically secure in production
      */
     public Rotation(
             String name,
@@ -92,9 +101,9 @@ public final class Rotation implements AutoCloseable {
                 new Associations(new Incarnation(name, boot), HARD_LIMIT * config.packetLimit(), random.nextInt());
     }
 
-    // ------------------------------------------------------------------ what is told from outside
+    // ------------------------------------------------------------------ inputs
 
-    /** The members that are alive, this node among them. */
+    /** Sets the live members, including this node. */
     public void members(Collection<Member> living) {
         members = List.copyOf(living);
         Set<String> names = new HashSet<>();
@@ -110,14 +119,17 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * The members that were told are all there are, as far as that can be known. The cluster's first key then need not wait for the grace time: it
-     * replaces none, so no slow member can be left behind with an older one.
+     * Declares that the member list is believed to be complete. The cluster's first key can then be generated without
+     * waiting for the grace period: it replaces no key, so no slow member can be left with an older one.
      */
     public void knowsAllMembers() {
         areAllKnown = true;
     }
 
-    /** A member that left for good. One that failed is kept: packets may still reach it. */
+    /**
+     * Removes a member that has left permanently. A member that merely failed is kept, because packets may still reach
+     * it.
+     */
     public void forget(String peer) {
         peers.forget(peer);
         heard.removeIf(each -> each.name().equals(peer));
@@ -125,14 +137,15 @@ public final class Rotation implements AutoCloseable {
         publish();
     }
 
-    /** Turns the key as soon as may be, whoever leads. */
+    /** Requests a key rotation as soon as possible, whichever node is the leader. */
     public void rotate() {
         isAskedFor = true;
     }
 
     /**
-     * This node may have been set back in time: what was sealed since then is not remembered, so nothing is ever sealed by these associations
-     * again. Before anything else is.
+     * Starts a new incarnation because this node may have been restored from a snapshot. The node cannot know which
+     * sequence numbers it used after the snapshot, so all current associations are retired. Call this before encrypting
+     * any further packet.
      */
     public void beginAnew(BootId boot, long nowNanos) {
         associations = associations.anew(boot, nowNanos);
@@ -146,8 +159,9 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Takes a message of a member. What is not understood is counted, what comes from no member is dropped. {@link #settle} is to follow, when
-     * what else has come by now is taken too: in a large cluster all speak at a time, and each asks for the same.
+     * Processes a message from a member. Malformed messages are counted, and messages from non-members are ignored.
+     * Call {@link #settle} after processing all pending messages; this batches the work when many nodes of a large
+     * cluster send at once.
      */
     public void receive(String from, byte[] message, long nowNanos) {
         Peer peer = peers.get(from);
@@ -165,7 +179,7 @@ public final class Rotation implements AutoCloseable {
         }
     }
 
-    /** Does what follows from what was received, and answers. */
+    /** Acts on the messages received since the last call, and sends replies. */
     public void settle(long nowNanos) {
         if (heard.isEmpty()) {
             return;
@@ -181,7 +195,7 @@ public final class Rotation implements AutoCloseable {
         heard.clear();
     }
 
-    /** Does what is due; to be called a few times a second, and after a pause before anything is sent. */
+    /** Performs periodic work. Call this a few times per second, and after a pause before sending any packet. */
     public void tick(long nowNanos, long wallMillis) {
         watchOwnPauses(nowNanos);
         watchDue(wallMillis);
@@ -196,14 +210,14 @@ public final class Rotation implements AutoCloseable {
         areWordsOld |= wanted != wantsRotation;
         wantsRotation = wanted;
         askOne(nowNanos);
-        if (areWordsOld) { // to look at a thousand peers four times a second would be most of what a node does
+        if (areWordsOld) { // refreshing a thousand peers on every tick would dominate a node's CPU time
             refreshAll();
         }
         publish();
         sayWhatIsDue(nowNanos);
     }
 
-    // ------------------------------------------------------------------ what is told to the outside
+    // ------------------------------------------------------------------ queries
 
     public KeyRing ring() {
         return ring;
@@ -213,25 +227,28 @@ public final class Rotation implements AutoCloseable {
         return table;
     }
 
-    /** Peers that a rotation under way waits for: they do not offer the newest key yet or, when all do, still send by an older one. */
+    /**
+     * Returns the peers that the current rotation is waiting for: those that do not offer the newest key yet or, once
+     * all do, those that still send with an older key.
+     */
     public List<String> waitingFor() {
         return peers.behind(ring);
     }
 
     /**
-     * Whether a peer has heard of this start what it never said, as this machine was set back to an earlier state of itself: {@link #beginAnew} is to
-     * follow at once.
+     * Returns whether a peer has acknowledged a status that this incarnation never sent, which means that this machine
+     * was restored from a snapshot. The caller must then call {@link #beginAnew} immediately.
      */
     public boolean isSetBack() {
         return isSetBack;
     }
 
-    /** Messages that were none. */
+    /** Returns the number of malformed messages received. */
     public long malformed() {
         return malformed;
     }
 
-    /** Wipes all keys. No worker may prepare an association any more. */
+    /** Wipes all keys. Workers must not create ciphers for the associations afterwards. */
     @Override
     public void close() {
         table = AssociationTable.EMPTY;
@@ -247,7 +264,10 @@ public final class Rotation implements AutoCloseable {
         return rule.leader(members).equals(name);
     }
 
-    /** Never while a rotation is under way, and never by one that may have missed something. */
+    /**
+     * Returns whether to generate a new key. Always false while a rotation is in progress, or if this node may have
+     * missed a newer key.
+     */
     private boolean isToTurn(long nowNanos, long wallMillis) {
         boolean isFirst = ring.isEmpty() && areAllKnown && peers.haveAllSpoken();
         if (nowNanos - leadsFromNanos < 0 && !isFirst || !ring.isEmpty() && !ring.isSettled()) {
@@ -264,7 +284,7 @@ public final class Rotation implements AutoCloseable {
         KeyId newest = ring.newest();
         long interval = config.interval().toMillis();
         boolean isOnTime = newest != null && ring.dueMillis() <= wallMillis && wallMillis - ring.dueMillis() < interval;
-        // in step with the last one if this one is on time; but what was missed is not made up for
+        // Keep to the schedule if this rotation is on time, but do not catch up on missed rotations.
         long due = (isOnTime ? ring.dueMillis() : wallMillis) + interval;
         var id = new KeyId(newest == null ? 1 : newest.epoch() + 1, random.nextLong());
         install(RingKey.random(id, config.keyLength(), random), due, nowNanos);
@@ -337,7 +357,7 @@ public final class Rotation implements AutoCloseable {
         tickedNanos = nowNanos;
     }
 
-    /** A time that a clock gone astray put far ahead must not keep the key for years. */
+    /** Caps the due time, so that a time set by a faulty clock cannot postpone rotation for years. */
     private void watchDue(long wallMillis) {
         long latest = wallMillis + config.interval().toMillis();
         if (!ring.isEmpty() && ring.dueMillis() > latest) {
@@ -345,7 +365,7 @@ public final class Rotation implements AutoCloseable {
         }
     }
 
-    /** Now and then, so that a peer can say if it remembers more of this node than the node does. */
+    /** Periodically polls a random peer, whose reply reveals whether this node was restored from a snapshot. */
     private void askOne(long nowNanos) {
         if (nowNanos - askedNanos >= config.grace().toNanos()) {
             askedNanos = nowNanos;
@@ -362,7 +382,7 @@ public final class Rotation implements AutoCloseable {
         return false;
     }
 
-    // ------------------------------------------------------------------ what is said
+    // ------------------------------------------------------------------ messages
 
     private void take(Peer peer, Status status) {
         BootId own = associations.self().boot();
@@ -372,14 +392,17 @@ public final class Rotation implements AutoCloseable {
         if (!isTaken && claimant != null && claimant.equals(status.from())) {
             outlet.send(peer.name(), RotationCodec.encode(peer.challenge(own, claimant)));
         } else if (isTaken || status.answer()) {
-            if (status.answer()) { // also if it is older than the last: who was set back is to know
+            if (status.answer()) { // reply even to an outdated status, so that a restored peer detects the rollback
                 peer.needAnswer();
             }
             heard.add(peer);
         }
     }
 
-    /** Asks someone who has a newer key for it, and asks again until it is here: another each time, as that one may be cut off. */
+    /**
+     * Requests a newer key from a peer that has one. Each retry picks a random peer, because the previous one may be
+     * unreachable.
+     */
     private void fetch(long nowNanos) {
         if (isFetching && nowNanos - fetchedNanos < config.retry().toNanos()) {
             return;
@@ -417,7 +440,7 @@ public final class Rotation implements AutoCloseable {
         return word;
     }
 
-    /** To those that are alive, as far as they have not heard it: beyond them nobody is waited for, and nobody is told. */
+    /** Sends a status to each live peer that has not acknowledged the latest one. Dead peers are skipped. */
     private void sayWhatIsDue(long nowNanos) {
         long retry = config.retry().toNanos();
         int left = BURST;

@@ -14,21 +14,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages as bytes; numbers have their highest byte first.
- *
+ * Encodes and decodes key rotation messages. Numbers are big-endian.
  * <pre>
  * version (1) │ type (1) │
- *   status: flags (1) │ from (16) │ to (16)? │ number (8) │ seen (8) │ newest (16)? │ sends by (16)? │ offers: count (1), each: key id (16), SPI (4)
- *   fetch:  nothing
+ *   status: flags (1) │ from (16) │ to (16)? │ number (8) │ seen (8) │ newest (16)? │ sending key (16)? │ offers: count (1), each: key id (16), SPI (4)
+ *   fetch:  no body
  *   grant:  due (8) │ key id (16) │ length (1) │ key (16 or 32)
  * </pre>
  *
- * <p>Flags say which of the fields marked by ? are there. There is one encoding of each message.
+ * <p>The flags indicate which optional fields (marked ?) are present. Each message has exactly one valid encoding.
  */
 final class RotationCodec {
     private static final int VERSION = 1;
 
-    // types: append only
+    // Message types. Only append new ones.
     private static final int STATUS = 1;
     private static final int FETCH = 2;
     private static final int GRANT = 3;
@@ -103,16 +102,16 @@ final class RotationCodec {
         try {
             int version = in.get();
             if (version != VERSION) {
-                throw new MalformedMessageException("version " + version + " is not known");
+                throw new MalformedMessageException("version " + version + " is not supported");
             }
             return switch (in.get()) {
                 case STATUS -> readStatus(in);
                 case FETCH -> end(in, new Fetch());
                 case GRANT -> readGrant(in);
-                default -> throw new MalformedMessageException("type is not known");
+                default -> throw new MalformedMessageException("unknown message type");
             };
         } catch (BufferUnderflowException e) {
-            throw new MalformedMessageException("ends within a field");
+            throw new MalformedMessageException("truncated message");
         } catch (IllegalArgumentException e) {
             throw new MalformedMessageException(String.valueOf(e.getMessage()));
         }
@@ -121,7 +120,7 @@ final class RotationCodec {
     private static Status readStatus(ByteBuffer in) throws MalformedMessageException {
         int flags = in.get() & 0xff;
         if (flags > KNOWN_FLAGS) {
-            throw new MalformedMessageException("flags " + flags + " are not known");
+            throw new MalformedMessageException("flags " + flags + " include unknown bits");
         }
         BootId from = readBootId(in);
         BootId to = (flags & HAS_TO) != 0 ? readBootId(in) : null;
@@ -155,7 +154,7 @@ final class RotationCodec {
         for (int i = 0; i < count; i++) {
             var offer = new Offer(readKeyId(in), new Spi(in.getInt()));
             if (!offer.spi().isOwn()) {
-                throw new MalformedMessageException("SPI " + offer.spi() + " is not of the upper half");
+                throw new MalformedMessageException("SPI " + offer.spi() + " is below 0x80000000");
             }
             if (i > 0 && !offer.key().isAfter(offers.getLast().key())) {
                 throw new MalformedMessageException("offers out of order");
@@ -170,7 +169,8 @@ final class RotationCodec {
         KeyId id = readKeyId(in);
         int length = in.get();
         if (!RingKey.isLength(length) || in.remaining() != length) {
-            throw new MalformedMessageException("a key of " + length + " bytes in " + in.remaining());
+            throw new MalformedMessageException(
+                    "invalid key length " + length + " with remaining message length " + in.remaining());
         }
         var key = new byte[length];
         in.get(key);
@@ -187,7 +187,7 @@ final class RotationCodec {
 
     private static <T> T end(ByteBuffer in, T message) throws MalformedMessageException {
         if (in.hasRemaining()) {
-            throw new MalformedMessageException(in.remaining() + " bytes too many");
+            throw new MalformedMessageException(in.remaining() + " trailing bytes");
         }
         return message;
     }

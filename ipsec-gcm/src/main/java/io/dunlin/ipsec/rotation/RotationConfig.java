@@ -3,17 +3,21 @@ package io.dunlin.ipsec.rotation;
 import java.time.Duration;
 
 /**
- * When keys turn. Immutable; should be the same at all nodes.
+ * The key rotation settings, which should be the same on all nodes. Immutable.
  *
- * @param keyLength bytes of ring keys, and of the keys derived from them: 16 (AES-128) or 32 (AES-256)
- * @param interval from one rotation to the next. Longer: more is readable to whoever gets hold of a key
- * @param packets by one association, after which keys turn before they are due; at twice as many nothing more goes by it
- * @param bytes the same in bytes, taken as packets of {@code mtu} bytes: counting each packet's would cost the data path more than it gains
- * @param mtu the most bytes of a packet
- * @param grace how long a key that nobody sends by is still received by: longer than a packet may stay in the network and a worker may take to
- *     see a new table. It also is how long a node that starts waits before it leads
- * @param retry until what was not acknowledged is said again
- * @param pause between two ticks, after which this node stood still and asks its peers before it sends on. Less than {@code grace}
+ * @param keyLength the length in bytes of ring keys and derived keys: 16 (AES-128) or 32 (AES-256)
+ * @param interval the time between rotations. A longer interval exposes more traffic if a key is compromised
+ * @param packets the number of packets per association that triggers an early rotation. The association stops sending
+ *     at twice this number
+ * @param bytes the number of bytes per association that triggers an early rotation. It is converted to packets of
+ *     {@code mtu} bytes, because counting exact bytes would slow down the data path for little benefit
+ * @param mtu the maximum packet size, in bytes
+ * @param grace how long a key is still accepted after the last peer stops sending with it. It must exceed the time that
+ *     a packet can spend in the network and that a worker needs to pick up a new table. A starting node also waits this
+ *     long before acting as leader
+ * @param retry the retransmission interval for unacknowledged messages
+ * @param pause the gap between two ticks beyond which this node assumes that it was suspended, and reconfirms with its
+ *     peers before sending again. It must be less than {@code grace}
  */
 public record RotationConfig(
         int keyLength,
@@ -24,7 +28,7 @@ public record RotationConfig(
         Duration grace,
         Duration retry,
         Duration pause) {
-    /** Every twelve hours, as people know it from Docker Swarm, or after 2^32 packets or 4 TiB. */
+    /** The default settings: rotate every twelve hours as Docker Swarm does, or after 2^32 packets or 4 TiB. */
     public static final RotationConfig DEFAULT = new RotationConfig(
             16,
             Duration.ofHours(12),
@@ -40,15 +44,17 @@ public record RotationConfig(
     public RotationConfig {
         RingKey.checkLength(keyLength);
         if (packets < 1 || packets > MAX_PACKETS || mtu < 1 || bytes < mtu) {
-            throw new IllegalArgumentException(packets + " packets, " + bytes + " bytes, MTU " + mtu
-                    + ": allowed are 1 to " + MAX_PACKETS + " packets, and the bytes of one at least");
+            throw new IllegalArgumentException(
+                    packets + " packets, " + bytes + " bytes, MTU " + mtu + ": expected 1 to " + MAX_PACKETS
+                            + " packets, a positive MTU, and at least as many bytes as the MTU");
         }
         if (retry.compareTo(Duration.ZERO) <= 0 || pause.compareTo(retry) < 0 || grace.compareTo(pause) <= 0) {
             throw new IllegalArgumentException("retry " + retry + ", pause " + pause + ", grace " + grace
                     + ": each must be longer than the one before");
         }
         if (interval.compareTo(grace) <= 0) {
-            throw new IllegalArgumentException("interval " + interval + " is not longer than the grace time " + grace);
+            throw new IllegalArgumentException(
+                    "interval " + interval + " is not longer than the grace period " + grace);
         }
     }
 
@@ -56,12 +62,12 @@ public record RotationConfig(
         return new RotationConfig(keyLength, other, packets, bytes, mtu, grace, retry, pause);
     }
 
-    /** The same with other waits; they are for slower networks than most, and for tests. */
+    /** Returns a copy with different timeouts, for unusually slow networks and for tests. */
     public RotationConfig waiting(Duration otherGrace, Duration otherRetry, Duration otherPause) {
         return new RotationConfig(keyLength, interval, packets, bytes, mtu, otherGrace, otherRetry, otherPause);
     }
 
-    /** Packets after which an association asks for new keys. */
+    /** Returns the number of packets after which an association triggers a rotation. */
     long packetLimit() {
         return Math.min(packets, bytes / mtu);
     }

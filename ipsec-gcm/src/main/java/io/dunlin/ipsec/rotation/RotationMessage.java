@@ -4,21 +4,25 @@ import io.dunlin.ipsec.Spi;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one node tells another of keys. Only for a channel that is encrypted and whose ends are members: a grant holds a key. */
+/**
+ * A key rotation message between two nodes. It must only be sent over an encrypted channel between authenticated
+ * members, because a grant contains a key.
+ */
 sealed interface RotationMessage {
     /**
-     * Where the sender stands towards the receiver. The whole of it, each time: whichever arrives last replaces those before.
+     * The sender's complete state with respect to the receiver. A newer status replaces all earlier ones.
      *
-     * @param from the sender's boot id
-     * @param to the receiver's boot id as the sender knows it; null if it does not. Where it is not the receiver's, what concerns a pair of
-     *     starts ({@code seen}, {@code sendsBy}, {@code offers}) is void
-     * @param number counts what the sender told this receiver
-     * @param seen the last number that it had from the receiver
-     * @param answer whether the receiver is to answer though it has nothing new to tell
-     * @param wantsRotation whether the key should turn before it is due: by hand, or as an association is nearly used up
-     * @param newest the sender's newest key; null if it has none
-     * @param sendsBy the key that it seals by what it sends to the receiver; null if it sends nothing
-     * @param offers what it is ready to open of the receiver
+     * @param from the sender's boot ID
+     * @param to the receiver's boot ID as known to the sender, or null if unknown. If it does not match the receiver's,
+     *     the per-incarnation fields ({@code seen}, {@code sendsBy}, {@code offers}) are ignored
+     * @param number the sequence number of this status among those sent to the receiver
+     * @param seen the last sequence number received from the receiver
+     * @param answer whether the receiver must reply even if its state has not changed
+     * @param wantsRotation whether the sender requests an early rotation, either manually or because an association is
+     *     nearly exhausted
+     * @param newest the sender's newest key, or null if it has none
+     * @param sendsBy the key with which the sender encrypts packets for the receiver, or null if it sends none
+     * @param offers the inbound associations that the sender has for the receiver
      */
     record Status(
             BootId from,
@@ -36,16 +40,16 @@ sealed interface RotationMessage {
         }
     }
 
-    /** I am ready to open what you seal by this key, and mark with this SPI. */
+    /** Announces that the sender accepts packets encrypted with this key and marked with this SPI. */
     record Offer(KeyId key, Spi spi) {}
 
-    /** Asks for the receiver's newest key. */
+    /** Requests the receiver's newest key. */
     record Fetch() implements RotationMessage {}
 
     /**
-     * The sender's newest key. Whoever receives it owns it.
+     * Carries the sender's newest key. The recipient owns the decoded key.
      *
-     * @param dueMillis when it is to be followed by another
+     * @param dueMillis the time of the next rotation, in milliseconds since the epoch
      */
     record Grant(RingKey key, long dueMillis) implements RotationMessage {}
 }

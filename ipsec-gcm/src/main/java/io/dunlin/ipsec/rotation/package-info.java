@@ -1,8 +1,9 @@
 /**
- * Keys that turn. All nodes share a ring of keys; each pair of nodes derives its security associations from it, and a new key takes the place of
- * the old one without a packet lost. Begin with {@link io.dunlin.ipsec.rotation.Rotation}; docs/adr/0018 has the arguments.
+ * Key rotation. All nodes share a key ring, from which each pair of nodes derives its security associations. A new key
+ * replaces the old one without packet loss. Start with {@link io.dunlin.ipsec.rotation.Rotation}; docs/adr/0018 gives
+ * the rationale.
  *
- * <p>A core without clock, randomness or network of its own: those come in from outside.
+ * <p>The protocol core is pure: time, randomness and network I/O are supplied by the caller.
  */
 @NullMarked
 package io.dunlin.ipsec.rotation;

@@ -3,7 +3,7 @@ package io.dunlin.ipsec.wire;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * ESP header (RFC 4303 section 2) with the IV that AES-GCM has there (RFC 4106 section 3).
+ * ESP header (RFC 4303 section 2) including the AES-GCM IV (RFC 4106 section 3).
  *
  * <pre>{@code
  *  0                   1                   2                   3
@@ -11,7 +11,7 @@ import io.dunlin.vxlan.wire.Memory;
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * |               Security Parameters Index (SPI)                 |
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
- * |            Sequence Number, the lower half of it              |
+ * |            Sequence Number (low-order 32 bits)               |
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * |                                                               |
  * |                    Initialization Vector                      |
@@ -26,7 +26,9 @@ public final class EspHeader {
 
     private EspHeader() {}
 
-    /** Whether {@code available} bytes hold a header: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a header. The accessors rely on this as their only bounds check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
@@ -35,7 +37,7 @@ public final class EspHeader {
         return memory.i32(at + SPI);
     }
 
-    /** The lower 32 bits of the sequence number. */
+    /** Returns the low 32 bits of the sequence number. */
     public static int sequence(Memory memory, int at) {
         return memory.i32(at + SEQUENCE);
     }
@@ -44,7 +46,7 @@ public final class EspHeader {
         return memory.i64(at + IV);
     }
 
-    /** Writes all 16 bytes. */
+    /** Writes the 16-byte header, including the IV. */
     public static void write(Memory memory, int at, int spi, int sequence, long iv) {
         memory.i32(at + SPI, spi);
         memory.i32(at + SEQUENCE, sequence);

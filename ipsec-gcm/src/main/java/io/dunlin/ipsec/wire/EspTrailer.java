@@ -3,28 +3,29 @@ package io.dunlin.ipsec.wire;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * What follows the payload of ESP and is encrypted with it (RFC 4303 sections 2.4 to 2.6): padding of 1, 2, 3, …, its length, and the payload's
- * protocol. Padding fills the text up to a multiple of {@value #ALIGNMENT} bytes, as AES-GCM needs no more.
+ * The ESP trailer, which follows the payload and is encrypted with it (RFC 4303 sections 2.4 to 2.6): padding bytes 1,
+ * 2, 3, …, the padding length, and the next header. The plaintext is padded to a multiple of {@value #ALIGNMENT} bytes,
+ * which is all that AES-GCM needs.
  */
 public final class EspTrailer {
     public static final int ALIGNMENT = 4;
-    /** Without padding. */
+    /** The trailer length without padding, in bytes. */
     public static final int MIN_LENGTH = 2;
-    /** With all the padding there may be. */
+    /** The trailer length with maximum padding, in bytes. */
     public static final int MAX_LENGTH = MIN_LENGTH + ALIGNMENT - 1;
 
     private EspTrailer() {}
 
-    /** Bytes that follow a payload of {@code payload} bytes: 2 to 5. */
+    /** Returns the trailer length, 2 to 5 bytes, for a payload of {@code payload} bytes. */
     public static int lengthAfter(int payload) {
         return MIN_LENGTH + (-(payload + MIN_LENGTH) & ALIGNMENT - 1);
     }
 
     /**
-     * Writes the trailer of a payload.
+     * Writes the trailer.
      *
-     * @param at where the payload ends
-     * @param length as {@link #lengthAfter} said
+     * @param at the offset of the end of the payload
+     * @param length the trailer length returned by {@link #lengthAfter}
      */
     public static void write(Memory memory, int at, int length, int nextHeader) {
         int padding = length - MIN_LENGTH;
@@ -35,15 +36,19 @@ public final class EspTrailer {
         memory.u8(at + padding + 1, nextHeader);
     }
 
-    /** The payload's protocol, where the text of {@code length} bytes at {@code at} has at least {@value #MIN_LENGTH}. */
+    /**
+     * Returns the payload's protocol from the plaintext of {@code length} bytes at {@code at}. The length must be at
+     * least {@value #MIN_LENGTH}.
+     */
     public static int nextHeader(Memory memory, int at, int length) {
         return memory.u8(at + length - 1);
     }
 
     /**
-     * Bytes of the payload in a text of {@code length} bytes at {@code at}, of which there are at least {@value #MIN_LENGTH}.
+     * Returns the payload length of the plaintext of {@code length} bytes at {@code at}. The length must be at least
+     * {@value #MIN_LENGTH}.
      *
-     * @return -1 if the padding is longer than the text, or is not what it has to be
+     * @return the payload length, or -1 if the padding is longer than the plaintext or has invalid contents
      */
     public static int payloadLength(Memory memory, int at, int length) {
         int padding = memory.u8(at + length - MIN_LENGTH);

@@ -129,7 +129,7 @@ class AeadTest {
         try (var arena = Arena.ofConfined()) {
             assertThatThrownBy(() -> engine.withKey(arena.allocate(24)))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("a key of 24 bytes; AES-GCM takes 16 or 32 here");
+                    .hasMessage("a key of 24 bytes: expected 16 or 32");
             try (Aead aead = engine.withKey(arena.allocate(16))) {
                 Memory beside = Memory.of(arena.allocate(Aead.AAD + 8));
                 Memory memory = Memory.of(arena.allocate(100));
@@ -162,7 +162,8 @@ class AeadTest {
                     assertThatThrownBy(() -> aead.seal(memory, 60, 20, there, beside, 8))
                             .as("from 60 to %d", to)
                             .isInstanceOf(IllegalArgumentException.class)
-                            .hasMessage("a text of 20 bytes at 60 cannot be sealed to " + to + ": they overlap");
+                            .hasMessage(
+                                    "cannot encrypt 20 bytes at offset 60 to offset " + to + ": the ranges overlap");
                 }
             }
             assertThat(memory.toArray()).containsOnly(0);
@@ -196,7 +197,7 @@ class AeadTest {
         assertThat(engines.fastest().name()).doesNotStartWith("Bouncy");
         assertThatThrownBy(() -> engines.named("rot13"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("no AEAD engine \"rot13\"; there are ")
+                .hasMessageStartingWith("no AEAD engine \"rot13\"; available: ")
                 .hasMessageContaining("JDK 25");
         assertThatThrownBy(() -> engines.named("")).isInstanceOf(IllegalArgumentException.class);
     }
@@ -212,7 +213,7 @@ class AeadTest {
         assertThat(AeadEngines.load("jdk").name()).startsWith("JDK");
         assertThatThrownBy(() -> AeadEngines.load("rot13"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("no AEAD engine \"rot13\"; there are ");
+                .hasMessageStartingWith("no AEAD engine \"rot13\"; available: ");
         assertThatThrownBy(() -> AeadEngines.load("")).isInstanceOf(IllegalArgumentException.class);
     }
 

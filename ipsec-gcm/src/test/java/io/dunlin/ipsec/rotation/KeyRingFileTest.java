@@ -94,7 +94,7 @@ class KeyRingFileTest {
                 .isInstanceOf(KeyRingException.class)
                 .hasMessage(
                         "key ring " + path
-                                + ": mode rw-r-----, where rw------- is needed: others may have read the keys. Remove it, and the cluster makes new ones");
+                                + ": mode rw-r-----, expected rw-------: other users may have read the keys. Delete the file, and the cluster generates new keys");
     }
 
     @Test
@@ -104,7 +104,7 @@ class KeyRingFileTest {
         Files.createSymbolicLink(path, directory.resolve("elsewhere"));
         assertThatThrownBy(() -> new KeyRingFile(path).read())
                 .isInstanceOf(KeyRingException.class)
-                .hasMessage("key ring " + path + ": no plain file");
+                .hasMessage("key ring " + path + ": not a regular file");
     }
 
     @Test
@@ -119,19 +119,20 @@ class KeyRingFileTest {
             damaged[i] ^= 4;
             assertThatThrownBy(() -> KeyRingFormat.decode(damaged)).isInstanceOf(KeyRingException.class);
         }
-        assertThatThrownBy(() -> KeyRingFormat.decode(new byte[3])).hasMessage("3 bytes; a key ring has 51 to 443");
-        assertThatThrownBy(() -> KeyRingFormat.decode(new byte[100]))
-                .hasMessage("no key ring: it begins with something else");
+        assertThatThrownBy(() -> KeyRingFormat.decode(new byte[3]))
+                .hasMessage("3 bytes: expected a key ring of 51 to 443");
+        assertThatThrownBy(() -> KeyRingFormat.decode(new byte[100])).hasMessage("not a key ring: wrong magic number");
         byte[] later = whole.clone();
         later[8] = 2;
-        assertThatThrownBy(() -> KeyRingFormat.decode(later)).hasMessage("version 2 is not known, 1 is");
+        assertThatThrownBy(() -> KeyRingFormat.decode(later)).hasMessage("version 2 is not supported: expected 1");
         byte[] torn = whole.clone();
         torn[60] ^= 1;
-        assertThatThrownBy(() -> KeyRingFormat.decode(torn)).hasMessage("torn or damaged: its hash is wrong");
+        assertThatThrownBy(() -> KeyRingFormat.decode(torn))
+                .hasMessage("truncated or damaged: its hash does not match");
         Path path = directory.resolve("ring");
         new KeyRingFile(path).write(ring(1));
         Files.write(path, new byte[KeyRingFormat.MAX_LENGTH + 1]);
         assertThatThrownBy(() -> new KeyRingFile(path).read())
-                .hasMessage("key ring " + path + ": longer than the 443 bytes that a key ring may have");
+                .hasMessage("key ring " + path + ": longer than the maximum key ring size of 443 bytes");
     }
 }

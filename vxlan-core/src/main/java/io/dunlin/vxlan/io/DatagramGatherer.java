@@ -5,18 +5,18 @@ import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
-/** Finds the datagrams of a batch for sockets that take one at a time. For one thread. */
+/** Extracts individual datagrams from a batch, for sockets that send one at a time. Not thread-safe. */
 final class DatagramGatherer {
-    /** Where a segment that lies in two pieces is put together. */
+    /** Scratch buffer for a segment whose headers and payload are not contiguous. */
     private final ByteBuffer gathered = ByteBuffer.allocateDirect(PacketBatch.HEAD_ROOM + 65_535);
 
     private final Memory gatheredMemory = Memory.of(MemorySegment.ofBuffer(gathered));
 
     /**
-     * A packet where it lies, or a segment of one that is cut, put together. Valid until the next call.
+     * Returns a packet, or one segment of a segmented packet, as a contiguous buffer that is valid until the next call.
      *
-     * @param i the packet's index
-     * @param k the segment's number
+     * @param i the index of the packet
+     * @param k the index of the segment within the packet
      */
     ByteBuffer gather(PacketBatch batch, int i, int k) {
         if (!batch.isCut(i)) {

@@ -7,20 +7,26 @@ import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Optional;
 
-/** Tells whose a file is. Its owner can read and change it, whatever its mode says. */
+/** Checks file ownership. A file's owner can read and modify it regardless of its mode. */
 public final class FileOwner {
     private static final String ROOT = "0";
 
-    /** What Linux says of the process; /proc/self itself belongs to root where the program has capabilities of its own (proc_pid_status(5)). */
+    /**
+     * The process status file. The owner of /proc/self cannot be used instead, because it is root if the program has
+     * file capabilities (proc_pid_status(5)).
+     */
     private static final Path STATUS = Path.of("/proc/self/status");
 
     private static final String USERS = "Uid:";
-    /** Behind the heading: real, effective, saved, and the one that files are made and opened by. */
+    /** The column of the filesystem UID, which follows the label and the real, effective and saved UIDs. */
     private static final int OF_FILES = 4;
 
     private FileOwner() {}
 
-    /** Names a file's owner if that is neither root nor the user that this process runs as. Empty also where the system does not tell. */
+    /**
+     * Returns the name of the file's owner if that is neither root nor the user of this process. Returns empty
+     * otherwise, or if the owner cannot be determined.
+     */
     public static Optional<String> stranger(Path file) {
         try {
             UserPrincipal owner = Files.getOwner(file);
@@ -30,7 +36,10 @@ public final class FileOwner {
         }
     }
 
-    /** Whether an owner is neither root nor the user that this process runs as. False where the system does not tell. */
+    /**
+     * Returns whether the owner is neither root nor the user of this process. Returns false if that cannot be
+     * determined.
+     */
     public static boolean isStranger(UserPrincipal owner) {
         try {
             Optional<String> process = processUser();
@@ -40,7 +49,7 @@ public final class FileOwner {
         }
     }
 
-    /** By its number, which is looked up as such where nobody has it for a name. */
+    /** Looks up a user by UID. The lookup treats the string as a number unless a user has it as a name. */
     private static UserPrincipal user(String number) throws IOException {
         return FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(number);
     }

@@ -3,19 +3,19 @@ package io.dunlin.vxlan.io;
 import java.util.regex.Pattern;
 
 /**
- * A release of Linux, for what cannot be asked of the kernel itself.
+ * A Linux kernel release, used to detect features that cannot be probed directly.
  *
- * @param text as {@code uname -r} has it
+ * @param text the release as printed by {@code uname -r}
  */
 public record KernelRelease(String text) {
     private static final Pattern NUMBERS = Pattern.compile("(\\d{1,4})\\.(\\d{1,4}).*");
 
-    /** Returns this machine's. */
+    /** Returns the release of the running kernel. */
     public static KernelRelease here() {
         return new KernelRelease(System.getProperty("os.version", ""));
     }
 
-    /** Whether it is this release or a later one. One that cannot be read counts as old. */
+    /** Returns whether this release is the given version or later. Returns false if the release cannot be parsed. */
     public boolean isAtLeast(int major, int minor) {
         var numbers = NUMBERS.matcher(text);
         if (!numbers.matches()) {
@@ -25,7 +25,10 @@ public record KernelRelease(String text) {
         return own > major || own == major && Integer.parseInt(numbers.group(2)) >= minor;
     }
 
-    /** Datagrams that a socket or a TUN device takes as one: UDP_MAX_SEGMENTS in Linux's include/linux/udp.h. More are refused. */
+    /**
+     * Returns the maximum number of datagrams in one UDP GSO packet for a socket or TUN device (UDP_MAX_SEGMENTS in
+     * Linux's include/linux/udp.h). The kernel rejects packets with more.
+     */
     public int mostDatagrams() {
         return isAtLeast(6, 9) ? 128 : 64;
     }

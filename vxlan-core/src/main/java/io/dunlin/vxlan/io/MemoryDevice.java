@@ -13,14 +13,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device without a device: the program that embeds the node writes IP packets into the overlay and reads those that arrive. It needs
- * no privilege and runs on any operating system.
+ * An in-memory device through which the embedding application sends IP packets to the overlay and receives packets from
+ * it. It needs no privileges and works on any operating system.
  *
- * <p>{@link #write} and {@link #read} are for the program, on any threads; {@link #receive} and {@link #send} for the worker. Between
- * them lie two bounded queues: one that is full loses packets, as a network does.
+ * <p>The application calls {@link #write} and {@link #read} from any thread; the worker calls {@link #receive} and
+ * {@link #send}. Two bounded queues connect them. A full queue drops packets, as a network does.
  */
 public final class MemoryDevice implements PacketDevice {
-    /** Bytes that wait each way, some hundreds of packets of 1,450 bytes. */
+    /** The queue capacity in each direction, in bytes: a few hundred packets of 1,450 bytes. */
     private static final int QUEUE_BYTES = 512 << 10;
 
     private final String name;
@@ -29,24 +29,24 @@ public final class MemoryDevice implements PacketDevice {
     private final PacketRing inbound;
     private final TrafficCount traffic = new TrafficCount();
     private final Object writing = new Object();
-    /** Among workers that share the device. */
+    /** Serializes the workers that share the device. */
     private final Object sending = new Object();
 
     private final Object reading = new Object();
     private volatile Signal worker = () -> {};
     private final ReentrantLock waiting = new ReentrantLock();
     private final Condition arrived = waiting.newCondition();
-    /** Readers that wait, or are about to. Written under {@link #waiting}. */
+    /** The number of readers that are waiting or about to wait. Written while holding {@link #waiting}. */
     private volatile int waitingReaders;
 
-    /** Has the program's place; null: nobody. */
+    /** The device that handles packets in place of the application, or null. */
     private volatile @Nullable PacketDevice successor;
 
     private volatile boolean closed;
 
     /**
-     * @param name for people
-     * @param mtu the network's inner MTU, in bytes, which {@link #mtu} tells the program; a larger packet is answered with ICMP
+     * @param name a human-readable name
+     * @param mtu the network's inner MTU, in bytes, as returned by {@link #mtu}; larger packets cause an ICMP error
      */
     public MemoryDevice(String name, int mtu) {
         this.name = name;
@@ -56,10 +56,11 @@ public final class MemoryDevice implements PacketDevice {
     }
 
     /**
-     * Sends an IPv4 or IPv6 packet, the buffer's remaining bytes, into the overlay. Whether it is forwarded, the node's counters tell.
+     * Sends the buffer's remaining bytes to the overlay as one IPv4 or IPv6 packet. The node's counters show whether it
+     * was forwarded.
      *
-     * @return false if the queue is full and the packet was not taken
-     * @throws IllegalArgumentException if it is larger than an IP packet can be, 65,535 bytes
+     * @return false if the queue is full and the packet was not accepted
+     * @throws IllegalArgumentException if the packet exceeds the maximum IP packet size of 65,535 bytes
      * @throws IllegalStateException if the endpoint is closed
      */
     public boolean write(ByteBuffer packet) {
@@ -77,11 +78,11 @@ public final class MemoryDevice implements PacketDevice {
     }
 
     /**
-     * Takes the next packet that arrived.
+     * Reads the next received packet without blocking.
      *
-     * @param into where it goes, from the buffer's position on, which moves behind it
-     * @return its bytes; 0 if none is there
-     * @throws IllegalArgumentException if the buffer is too small; the packet stays
+     * @param into the destination buffer; the packet is stored at its position, which is then advanced
+     * @return the packet length in bytes, or 0 if no packet is available
+     * @throws IllegalArgumentException if the buffer is too small; the packet remains queued
      * @throws IllegalStateException if the endpoint is closed
      */
     public int read(ByteBuffer into) {
@@ -92,8 +93,9 @@ public final class MemoryDevice implements PacketDevice {
                 return 0;
             }
             if (bytes > into.remaining()) {
-                throw new IllegalArgumentException("device \"" + name + "\": packet of " + bytes + " bytes, room for "
-                        + into.remaining() + ": a buffer of " + mtu + " holds any");
+                throw new IllegalArgumentException(
+                        "device \"" + name + "\": packet of " + bytes + " bytes does not fit in the remaining "
+                                + into.remaining() + " bytes: use a buffer of " + mtu + " bytes");
             }
             inbound.take(MemorySegment.ofBuffer(into), 0);
             into.position(into.position() + bytes);
@@ -102,15 +104,17 @@ public final class MemoryDevice implements PacketDevice {
     }
 
     /**
-     * The same, waiting for a packet. Several threads may wait; each packet goes to one of them.
+     * Reads the next received packet, waiting up to the timeout. Several threads may wait; each packet is delivered to
+     * one of them.
      *
-     * @return its bytes; 0 if none came within the time
+     * @return the packet length in bytes, or 0 if the timeout elapsed
      */
     public int read(ByteBuffer into, Duration timeout) throws InterruptedException {
         waiting.lock();
         try {
             long left = timeout.toNanos();
-            // Volatile write before the look, as send() publishes before it reads: one of the two sees the other.
+            // This volatile write precedes the queue check, and send() publishes before it reads the count, so at least
+            // one side sees the other.
             addWaitingReaders(1);
             int bytes = read(into);
             while (bytes == 0 && left > 0) {
@@ -124,14 +128,15 @@ public final class MemoryDevice implements PacketDevice {
         }
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock; the worker only looks
+    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock; the worker only reads it
     private void addWaitingReaders(int change) {
         waitingReaders = waitingReaders + change;
     }
 
     /**
-     * Has another one take what arrives, and give what is sent, beside what is {@linkplain #write written}: for those who read and write packets where the worker has them. Nothing is
-     * {@linkplain #read read} here from then on. It is closed with this one.
+     * Delegates to another device, which processes packets directly in the worker's batch. That device gets all
+     * incoming packets, so {@link #read} returns none. Its outgoing packets are sent in addition to those passed to
+     * {@link #write}. Closing this device also closes the other.
      */
     public void handOver(PacketDevice other) {
         other.signalTo(() -> worker.raise());
@@ -141,7 +146,10 @@ public final class MemoryDevice implements PacketDevice {
         }
     }
 
-    /** Undoes {@link #handOver}: arriving packets can be {@linkplain #read read} here again. The caller closes the other device. */
+    /**
+     * Reverses {@link #handOver}, so that incoming packets can be {@linkplain #read read} here again. The caller must
+     * close the other device.
+     */
     public void takeBack() {
         successor = null;
     }
@@ -151,7 +159,7 @@ public final class MemoryDevice implements PacketDevice {
         return name;
     }
 
-    /** The network's inner MTU, in bytes. */
+    /** Returns the network's inner MTU, in bytes. */
     public int mtu() {
         return mtu;
     }
@@ -196,8 +204,9 @@ public final class MemoryDevice implements PacketDevice {
                 break;
             }
             if (bytes > batch.room()) {
-                throw new IllegalStateException("device \"" + name + "\": packet of " + bytes + " bytes, batch for "
-                        + batch.room() + ": a batch for 65535 holds any");
+                throw new IllegalStateException(
+                        "device \"" + name + "\": packet of " + bytes + " bytes exceeds the batch's limit of "
+                                + batch.room() + " bytes: use a batch for packets of 65535 bytes");
             }
             outbound.take(batch.memory().segment(), batch.nextStart());
             batch.append(bytes);
@@ -206,7 +215,10 @@ public final class MemoryDevice implements PacketDevice {
         return received;
     }
 
-    /** The program is given what would be on a wire: no packet larger than the MTU, all checksums complete. */
+    /**
+     * Returns false unless a delegate accepts GSO packets: the application receives packets as on the wire, within the
+     * MTU and with complete checksums.
+     */
     @Override
     public boolean takesSuperPackets(int protocol) {
         PacketDevice other = successor;
@@ -235,7 +247,7 @@ public final class MemoryDevice implements PacketDevice {
             }
         }
         traffic.received(batch, from, to);
-        VarHandle.fullFence(); // what was put is seen before the reader is looked for
+        VarHandle.fullFence(); // make the queued packets visible before checking for waiting readers
         wakeReader();
     }
 

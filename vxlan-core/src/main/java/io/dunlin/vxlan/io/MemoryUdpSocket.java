@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
-/** A node's place on a {@link MemoryUnderlay}. */
+/** A node's socket on a {@link MemoryUnderlay}. */
 final class MemoryUdpSocket implements UdpBatchSocket {
-    /** Some megabytes, as much as other sockets hold. */
+    /** The queue capacity in datagrams: a few megabytes, comparable to a real socket buffer. */
     private static final int MOST_WAITING = 4096;
 
     private final MemoryUnderlay underlay;
@@ -59,7 +59,7 @@ final class MemoryUdpSocket implements UdpBatchSocket {
         worker = signal;
     }
 
-    /** Takes a datagram, on the sender's thread. */
+    /** Queues a datagram and returns false if the queue is full. Called on the sender's thread. */
     boolean offer(IpAddress from, byte[] bytes) {
         boolean isTaken = waiting.offer(new Datagram(from, bytes));
         worker.raise();

@@ -9,34 +9,34 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
 /**
- * An underlay without sockets, for nodes that live in one JVM: tests that need no port, no privilege and no network of the machine. What one socket sends lies in
- * another's queue at once. A queue that is full loses datagrams, as a network does. Any thread.
+ * An in-memory underlay for nodes in the same JVM, so that tests need no ports, privileges or host networking. A sent
+ * datagram is placed directly in the receiver's queue. A full queue drops datagrams, as a network does. Thread-safe.
  */
 public final class MemoryUnderlay {
     private final BiPredicate<InetAddress, InetAddress> passes;
     private final Map<InetSocketAddress, MemoryUdpSocket> sockets = new ConcurrentHashMap<>();
 
-    /** @param passes whether packets pass from one address to another now */
+    /** @param passes tests whether packets from the first address currently reach the second */
     public MemoryUnderlay(BiPredicate<InetAddress, InetAddress> passes) {
         this.passes = passes;
     }
 
     /**
-     * Opens a socket, which sends to the same port of others unless a packet says otherwise.
+     * Opens a socket. It sends to the same port number on its peers unless a packet specifies another port.
      *
-     * @throws IOException if another one has the address and port
+     * @throws IOException if the address and port are already in use
      */
     public UdpBatchSocket open(IpAddress address, int port) throws IOException {
         var local = new InetSocketAddress(address.toInetAddress(), port);
         var socket = new MemoryUdpSocket(this, address, local);
         if (sockets.putIfAbsent(local, socket) != null) {
             throw new IOException(
-                    "another node has " + address + " port " + port + ": give each one an address of its own");
+                    "another node is bound to " + address + " port " + port + ": give each node its own address");
         }
         return socket;
     }
 
-    /** Delivers a datagram; false: it is lost, as there is no room. */
+    /** Delivers a datagram. Returns false if it was dropped because the receiver's queue is full. */
     boolean send(MemoryUdpSocket from, InetSocketAddress to, byte[] datagram) {
         MemoryUdpSocket receiver = sockets.get(to);
         return receiver == null

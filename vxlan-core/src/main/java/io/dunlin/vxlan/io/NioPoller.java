@@ -7,7 +7,7 @@ import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Waits with the JDK's own selector: for {@link NioUdpSocket} and sources in memory, on any operating system. */
+/** A portable poller based on the JDK's selector, for {@link NioUdpSocket} and in-memory sources. */
 public final class NioPoller implements Poller {
     private static final Duty REMOVED = _ -> 0;
 
@@ -42,11 +42,11 @@ public final class NioPoller implements Poller {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // a source is an identity
+    @SuppressWarnings("ReferenceEquality") // sources are compared by identity
     public void remove(Pollable source) throws IOException {
         for (Source each : sources) {
             if (each.pollable == source) {
-                each.duty = REMOVED; // also for whoever is still walking through the last poll's ready sources
+                each.duty = REMOVED; // in case a caller is still iterating over the last poll's ready sources
             }
         }
         sources.removeIf(each -> each.pollable == source);
@@ -61,8 +61,8 @@ public final class NioPoller implements Poller {
 
     @Override
     public int poll(long timeoutNanos) throws IOException {
-        // A raise() between the look at the memory sources and the select makes the select return at once:
-        // Selector.wakeup() is kept.
+        // A raise() between checking the in-memory sources and selecting is not lost: Selector.wakeup() makes the next
+        // select return immediately.
         boolean inMemory = collect();
         if (inMemory || timeoutNanos == 0) {
             selector.selectNow();
@@ -79,7 +79,7 @@ public final class NioPoller implements Poller {
         return ready.size();
     }
 
-    /** Lists what is ready; whether any is. */
+    /** Collects the ready sources and returns whether there are any. */
     private boolean collect() {
         ready.clear();
         for (int i = 0; i < sources.size(); i++) {
@@ -106,7 +106,7 @@ public final class NioPoller implements Poller {
         try {
             selector.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("closing a selector", e);
+            throw new UncheckedIOException("cannot close the selector", e);
         }
     }
 }

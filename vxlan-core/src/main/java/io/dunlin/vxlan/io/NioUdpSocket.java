@@ -18,8 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The portable socket: the JDK's own datagram channel, one datagram per call, one source port. For any operating system, and where
- * native access is not enabled; several times slower than the batched one, and it allocates an address for each datagram received.
+ * A portable socket based on the JDK's datagram channel, with one datagram per call and a single source port. It works
+ * on any operating system and without native access. It is several times slower than the batched socket, and allocates
+ * an address for each received datagram.
  */
 public final class NioUdpSocket implements UdpBatchSocket {
     private static final int BUFFER_BYTES = 4 << 20;
@@ -30,12 +31,12 @@ public final class NioUdpSocket implements UdpBatchSocket {
     private final InetSocketAddress local;
     private final int port;
     private final boolean ipv4;
-    /** One byte more than any datagram, so that what does not fit a slot is seen to be larger. */
+    /** The receive buffer. It is one byte larger than any datagram, so that oversized datagrams can be detected. */
     private final ByteBuffer received = ByteBuffer.allocateDirect(MAX_DATAGRAM + 1);
 
     private final DatagramGatherer datagrams = new DatagramGatherer();
 
-    /** Socket addresses of the peers last sent to, so that sending allocates none. */
+    /** An LRU cache of peer socket addresses, which avoids allocation when sending. */
     private final Map<IpAddress, InetSocketAddress> peers = new LinkedHashMap<>(64, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<IpAddress, InetSocketAddress> eldest) {
@@ -53,9 +54,10 @@ public final class NioUdpSocket implements UdpBatchSocket {
     }
 
     /**
-     * Opens a socket that receives on {@code local} and sends from it to the same port of others.
+     * Opens a socket bound to {@code local} that sends to the same port number on its peers.
      *
-     * @throws IOException naming the address, and what to do where it is in use or not this host's
+     * @throws IOException if the address is in use or does not belong to this host; the message names the address and
+     *     the likely cause
      */
     public static NioUdpSocket open(InetSocketAddress local) throws IOException {
         var family =
@@ -71,7 +73,8 @@ public final class NioUdpSocket implements UdpBatchSocket {
             channel.close();
             throw new IOException(
                     "cannot receive on UDP " + local.getAddress().getHostAddress() + " port " + local.getPort() + ": "
-                            + e.getMessage() + ": is another node running, or is it not this host's address?",
+                            + e.getMessage()
+                            + ": check that the address belongs to this host and that no other node is running",
                     e);
         } catch (IOException | RuntimeException e) {
             channel.close();
@@ -98,7 +101,10 @@ public final class NioUdpSocket implements UdpBatchSocket {
         return NO_DESCRIPTOR;
     }
 
-    /** Asked after the selector has looked. A batch that came back full says there may be more, without another look. */
+    /**
+     * Returns whether the selector reported the socket as readable, or the last batch was full so that more datagrams
+     * may be queued.
+     */
     @Override
     public boolean isReady() {
         return mayHaveMore;
@@ -110,7 +116,7 @@ public final class NioUdpSocket implements UdpBatchSocket {
 
     @Override
     public void signalTo(Signal signal) {
-        // the selector knows the channel itself
+        // not needed: the channel is registered with the selector
     }
 
     @Override
@@ -122,7 +128,7 @@ public final class NioUdpSocket implements UdpBatchSocket {
             try {
                 sender = (InetSocketAddress) channel.receive(received);
             } catch (PortUnreachableException e) {
-                continue; // somebody's ICMP about an earlier datagram, which on some systems arrives here
+                continue; // some systems report an ICMP error for an earlier datagram here
             }
             if (sender == null) {
                 mayHaveMore = false;
@@ -178,7 +184,7 @@ public final class NioUdpSocket implements UdpBatchSocket {
         } catch (NoRouteToHostException e) {
             batch.drop(i, DropReason.UNDERLAY_UNREACHABLE);
         } catch (IOException e) {
-            // The JDK has no exception of its own for the other two that occur; their messages come from strerror(3).
+            // The JDK has no specific exception types for these two errors, so match their strerror(3) messages.
             String message = String.valueOf(e.getMessage());
             if (message.contains("too long")) {
                 batch.drop(i, DropReason.UNDERLAY_TOO_BIG);
@@ -195,7 +201,7 @@ public final class NioUdpSocket implements UdpBatchSocket {
         try {
             channel.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("closing " + local, e);
+            throw new UncheckedIOException("cannot close the socket bound to " + local, e);
         }
     }
 }

@@ -4,54 +4,60 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import java.io.IOException;
 
 /**
- * A layer-3 network device: IPv4 and IPv6 packets without a link header. {@link #receive} is called by one worker's thread alone; so is
- * {@link #send}, but for a device that several workers share. Neither blocks.
+ * A layer-3 network device that carries IPv4 and IPv6 packets without a link-layer header. {@link #receive} is called
+ * by a single worker thread. So is {@link #send}, unless several workers share the device. Neither method blocks.
  */
 public interface PacketDevice extends Pollable, AutoCloseable {
-    /** The device's name, for people: an interface's name, or one the embedding program chose. */
+    /** Returns the device's human-readable name: an interface name, or a name chosen by the embedding application. */
     String name();
 
     /**
-     * Appends packets the workload sent to the batch, until there are no more or the batch is full. There may be super-packets among
-     * them, and packets with a partial checksum: as the device says, which {@link io.dunlin.vxlan.Segmenter#check} has to verify.
+     * Appends packets sent by the workload to the batch until none are left or the batch is full. They may include GSO
+     * packets and partial checksums; {@link io.dunlin.vxlan.Segmenter#check} must validate that metadata.
      *
-     * @return how many were appended
-     * @throws IOException the device is gone
+     * @return the number of packets appended
+     * @throws IOException if the device no longer exists
      */
     int receive(PacketBatch batch) throws IOException;
 
     /**
-     * Whether it takes super-packets of that transport protocol, TCP or UDP, as they are. One that does not is given them {@linkplain
-     * PacketBatch#cut cut}.
+     * Returns whether the device accepts GSO packets of the given transport protocol (TCP or UDP). If not, they are
+     * {@linkplain PacketBatch#cut segmented} first.
      */
     boolean takesSuperPackets(int protocol);
 
-    /** Whether it takes packets whose checksum is {@linkplain PacketBatch#isChecksumPartial partial}. */
+    /**
+     * Returns whether the device accepts packets with a {@linkplain PacketBatch#isChecksumPartial partial checksum}.
+     */
     boolean takesPartialChecksums();
 
     /**
-     * Hands packets {@code from} (inclusive) to {@code to} (exclusive) to the workload, but for those that are dropped already. Of one
-     * that is {@linkplain PacketBatch#isCut cut} these are its segments; a {@linkplain PacketBatch#isPart part} goes with its first. What the
-     * device does not take is marked as dropped ({@code DEVICE_FULL}, {@code DEVICE_DOWN}, {@code DEVICE_REFUSED}).
+     * Delivers packets {@code from} (inclusive) to {@code to} (exclusive) to the workload, skipping dropped packets. A
+     * {@linkplain PacketBatch#isCut segmented} packet is delivered as its segments, and a
+     * {@linkplain PacketBatch#isPart coalesced segment} is delivered with the first packet of its chain. Packets that
+     * the device rejects are marked as dropped ({@code DEVICE_FULL}, {@code DEVICE_DOWN}, {@code DEVICE_REFUSED}).
      */
     void send(PacketBatch batch, int from, int to);
 
-    /** Queues it has: with several, each worker has one for itself, and a flow keeps to one; with 1, all workers send to the same. */
+    /**
+     * Returns the number of queues. With several queues, each worker has its own and each flow stays on one queue. With
+     * one queue, all workers share it.
+     */
     default int queues() {
         return 1;
     }
 
-    /** The device as worker {@code number} is to use it, which alone may do so where there are several. */
+    /** Returns the queue for worker {@code number}. If the device has several queues, only that worker may use it. */
     default PacketDevice queue(int number) {
         return this;
     }
 
-    /** What passed this queue since the device was opened. Any thread. */
+    /** Returns the traffic on this queue since the device was opened. Thread-safe. */
     default Traffic traffic() {
         return Traffic.NONE;
     }
 
-    /** Ends the device, with all its queues. The worker must have let go of it. Idempotent. */
+    /** Closes the device and all its queues. The worker must have stopped using it. Idempotent. */
     @Override
     void close();
 }

@@ -7,11 +7,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * A bounded queue of packets from one thread to one other, by copy into memory of its own. Lock-free: the producer publishes {@code
- * tail} with release, which pairs with the consumer's acquire, and the other way round for {@code head} and the room behind it.
+ * A bounded, lock-free, single-producer single-consumer queue that copies packets into its own memory. The producer
+ * publishes {@code tail} with a release store that pairs with the consumer's acquire load. The consumer publishes
+ * {@code head}, and thereby the freed space, in the same way.
  *
- * <p>Records lie one after the other: their bytes as a long, the packet, padding to 8. A record never wraps; where the rest of the ring
- * is too short for the next one, {@link #SKIP} stands there.
+ * <p>Records are stored consecutively: the length as a long, the packet, and padding to 8 bytes. A record never wraps
+ * around. If it does not fit before the end of the ring, a {@link #SKIP} marker is written there.
  */
 final class PacketRing implements AutoCloseable {
     private static final VarHandle HEAD;
@@ -34,39 +35,42 @@ final class PacketRing implements AutoCloseable {
     private final MemorySegment memory;
     private final int bytes;
 
-    @SuppressWarnings("unused") // by HEAD: bytes the consumer has taken since the start
+    @SuppressWarnings("unused") // accessed through HEAD: total bytes consumed
     private long head;
 
-    @SuppressWarnings("unused") // by TAIL: bytes the producer has put since the start
+    @SuppressWarnings("unused") // accessed through TAIL: total bytes produced
     private long tail;
 
-    /** @param bytes a power of two, at least twice the largest packet */
+    /** @param bytes the capacity: a power of two, at least twice the maximum packet size */
     PacketRing(int bytes) {
         if (Integer.bitCount(bytes) != 1 || bytes < 2 * (LARGEST_PACKET + HEADER)) {
-            throw new IllegalArgumentException(
-                    "a ring of " + bytes + " bytes: must be a power of two and hold two packets");
+            throw new IllegalArgumentException("invalid ring size of " + bytes
+                    + " bytes: must be a power of two and hold two maximum-size packets");
         }
         this.bytes = bytes;
         this.memory = arena.allocate(bytes, 64);
     }
 
-    /** Producer: copies a packet in. False if it does not fit now. */
+    /** Copies a packet into the ring, or returns false if there is not enough space. Producer only. */
     boolean offer(MemorySegment source, long from, int length) {
         return offer(source, from, length, 0, 0);
     }
 
-    /** Producer: the same for a packet in two pieces. */
+    /**
+     * Copies a packet that consists of two pieces into the ring, or returns false if there is not enough space.
+     * Producer only.
+     */
     boolean offer(MemorySegment source, long head, int headLength, long body, int bodyLength) {
         int length = headLength + bodyLength;
         if (length < 0 || length > LARGEST_PACKET) {
-            throw new IllegalArgumentException("packet of " + length + " bytes: allowed are up to " + LARGEST_PACKET);
+            throw new IllegalArgumentException("packet of " + length + " bytes: expected at most " + LARGEST_PACKET);
         }
         long at = (long) TAIL.get(this); // plain: only the producer writes it
         int slot = (int) (at & bytes - 1);
         int record = record(length);
         int skipped = record <= bytes - slot ? 0 : bytes - slot;
         if (at + skipped + record - (long) HEAD.getAcquire(this)
-                > bytes) { // acquire: the consumer is done with that room
+                > bytes) { // acquire: the consumer has finished with the freed space
             return false;
         }
         if (skipped > 0) {
@@ -80,12 +84,12 @@ final class PacketRing implements AutoCloseable {
         return true;
     }
 
-    /** Any thread: whether no packet waits. */
+    /** Returns whether the ring is empty. Thread-safe. */
     boolean isEmpty() {
         return (long) TAIL.getAcquire(this) == (long) HEAD.getOpaque(this);
     }
 
-    /** Consumer: bytes of the next packet, -1 if there is none. */
+    /** Returns the length of the next packet in bytes, or -1 if the ring is empty. Consumer only. */
     int nextLength() {
         long at = (long) HEAD.get(this); // plain: only the consumer writes it
         if (at == (long) TAIL.getAcquire(this)) {
@@ -95,12 +99,15 @@ final class PacketRing implements AutoCloseable {
         long length = memory.get(ValueLayout.JAVA_LONG, slot);
         if (length == SKIP) {
             HEAD.setRelease(this, at + bytes - slot);
-            return nextLength(); // a record always follows what was skipped, as both are published at once
+            return nextLength(); // a record always follows a SKIP marker, because both are published together
         }
         return (int) length;
     }
 
-    /** Consumer: copies the next packet, whose length {@link #nextLength} has just told, to {@code target}, and frees its room. */
+    /**
+     * Copies the next packet to {@code target} and frees its space. Consumer only; must directly follow a successful
+     * {@link #nextLength}.
+     */
     void take(MemorySegment target, long to) {
         long at = (long) HEAD.get(this);
         int slot = (int) (at & bytes - 1);
@@ -113,7 +120,7 @@ final class PacketRing implements AutoCloseable {
         return HEADER + length + 7 & ~7;
     }
 
-    /** Frees the memory; a thread that still uses the ring gets an IllegalStateException. */
+    /** Frees the memory. A thread that still uses the ring gets an IllegalStateException. */
     @Override
     public void close() {
         if (arena.scope().isAlive()) {

@@ -1,21 +1,19 @@
 package io.dunlin.vxlan.io;
 
-/** Something a worker waits for: a device or a socket. */
+/** A source of packets that a worker can wait on: a device or a socket. */
 public interface Pollable {
-    /** Value of {@link #descriptor} for a source that lives in memory and {@linkplain Signal signals} by itself. */
+    /** The value of {@link #descriptor} for an in-memory source, which reports readiness through a {@link Signal}. */
     int NO_DESCRIPTOR = -1;
 
-    /** File descriptor that becomes readable when there is something to receive, or {@link #NO_DESCRIPTOR}. */
+    /** Returns the file descriptor that becomes readable when packets are available, or {@link #NO_DESCRIPTOR}. */
     int descriptor();
 
-    /**
-     * Whether there is something to receive; asked only of sources without a descriptor, by the worker.
-     */
+    /** Returns whether packets are available. The worker calls this only for sources without a descriptor. */
     boolean isReady();
 
     /**
-     * Where a source without a descriptor says that it became ready. Called once, before the first {@link #isReady}, by the thread that
-     * adds the source to a poller; sources with a descriptor have no use for it.
+     * Sets the signal that a source without a descriptor raises when it becomes ready. Called once, before the first
+     * {@link #isReady}, by the thread that adds the source to a poller. Sources with a descriptor ignore it.
      */
     void signalTo(Signal signal);
 }

@@ -3,41 +3,41 @@ package io.dunlin.vxlan.io;
 import java.io.IOException;
 
 /**
- * Waits until one of several devices and sockets has something to receive. All methods but {@link #raise} are for the worker's thread
- * alone (before it runs: for the thread that builds it).
+ * Waits until one of several devices and sockets has packets to receive. All methods except {@link #raise} are confined
+ * to the worker thread or, before the worker starts, to the thread that creates it.
  */
 public interface Poller extends Signal, AutoCloseable {
-    /** Watches {@code source}; {@link #ready} will return {@code duty} when it has something to receive. */
+    /** Registers {@code source}. {@link #ready} returns {@code duty} whenever the source has packets to receive. */
     void add(Pollable source, Duty duty) throws IOException;
 
     /**
-     * Stops watching {@code source}. To be called before the source is closed. From here on its duty is not run any more, also not by who
-     * is still walking through the sources that the last {@link #poll} found ready.
+     * Deregisters {@code source}. Must be called before the source is closed. Its duty is not run again, even by a
+     * caller that is still iterating over the results of the last {@link #poll}.
      */
     void remove(Pollable source) throws IOException;
 
     /**
-     * Waits until a source is ready, {@link #raise} is called, or the time is over.
+     * Waits until a source is ready, {@link #raise} is called, or the timeout elapses.
      *
-     * @param timeoutNanos 0: only looks; negative: waits without end
-     * @return how many sources are ready
+     * @param timeoutNanos the timeout in nanoseconds; 0 returns immediately, and a negative value waits indefinitely
+     * @return the number of ready sources
      */
     int poll(long timeoutNanos) throws IOException;
 
-    /** The duty of the {@code index}-th source that the last {@link #poll} found ready. */
+    /** Returns the duty of the {@code index}-th source that the last {@link #poll} found ready. */
     Duty ready(int index);
 
     @Override
     void close();
 
-    /** What a worker does when a source is ready. */
+    /** The handler that a worker runs when a source is ready. */
     @FunctionalInterface
     interface Duty {
         /**
-         * Takes one batch through the path.
+         * Receives and processes one batch.
          *
-         * @return packets it took
-         * @throws IOException the source failed for good, and is to be removed
+         * @return the number of packets processed
+         * @throws IOException if the source has failed permanently and must be removed
          */
         int run(long nowNanos) throws IOException;
     }

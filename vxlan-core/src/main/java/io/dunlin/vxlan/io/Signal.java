@@ -1,8 +1,8 @@
 package io.dunlin.vxlan.io;
 
-/** Wakes a worker that may be blocked in {@link Poller#poll}. Cheap when it is not. Any thread. */
+/** Wakes a worker that may be blocked in {@link Poller#poll}. Cheap if the worker is not blocked. Thread-safe. */
 @FunctionalInterface
 public interface Signal {
-    /** To be called after what the worker is to find has been published. */
+    /** Wakes the worker. Call this after publishing the data that the worker should see. */
     void raise();
 }

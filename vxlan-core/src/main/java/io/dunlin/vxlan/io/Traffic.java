@@ -1,17 +1,17 @@
 package io.dunlin.vxlan.io;
 
 /**
- * What a workload has sent and received. A snapshot; a super-packet counts as one packet.
+ * A snapshot of a workload's traffic counters. A GSO or GRO packet counts as one packet.
  *
- * @param sentPackets that the device took from the workload, whatever became of them afterwards
- * @param sentBytes their bytes, from the IP header on
- * @param receivedPackets that the workload's device took
- * @param receivedBytes their bytes, from the IP header on
+ * @param sentPackets the number of packets sent by the workload, including any that were dropped later
+ * @param sentBytes the number of bytes sent, including IP headers
+ * @param receivedPackets the number of packets delivered to the workload's device
+ * @param receivedBytes the number of bytes delivered, including IP headers
  */
 public record Traffic(long sentPackets, long sentBytes, long receivedPackets, long receivedBytes) {
     public static final Traffic NONE = new Traffic(0, 0, 0, 0);
 
-    /** Both together. */
+    /** Returns the sum of this snapshot and another. */
     public Traffic plus(Traffic other) {
         return new Traffic(
                 sentPackets + other.sentPackets,

@@ -3,17 +3,19 @@ package io.dunlin.vxlan.io;
 import io.dunlin.vxlan.packet.PacketBatch;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts what passes a device, once for each batch: workers may share the device. Any thread. */
+/**
+ * Counts a device's traffic. Thread-safe, because workers may share a device; the counters are updated once per batch.
+ */
 public final class TrafficCount {
     private final AtomicLong sentPackets = new AtomicLong();
     private final AtomicLong sentBytes = new AtomicLong();
     private final AtomicLong receivedPackets = new AtomicLong();
     private final AtomicLong receivedBytes = new AtomicLong();
 
-    /** All zero. */
+    /** Creates counters that start at zero. */
     public TrafficCount() {}
 
-    /** The workload sent the batch's packets from {@code from} on. */
+    /** Counts the packets from index {@code from} to the end of the batch as sent by the workload. */
     public void sent(PacketBatch batch, int from) {
         long bytes = 0;
         int to = batch.count();
@@ -26,7 +28,10 @@ public final class TrafficCount {
         }
     }
 
-    /** The workload received the packets {@code from} (inclusive) to {@code to} (exclusive), but for those that are dropped. */
+    /**
+     * Counts packets {@code from} (inclusive) to {@code to} (exclusive) as received by the workload, skipping dropped
+     * packets.
+     */
     public void received(PacketBatch batch, int from, int to) {
         long packets = 0;
         long bytes = 0;

@@ -5,34 +5,36 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /**
- * The node's place on the underlay: sends and receives UDP datagrams between VTEPs, all on one destination port. Called by the worker's
- * thread alone; never blocks.
+ * A node's underlay socket, which sends and receives UDP datagrams between VTEPs on a single destination port. Confined
+ * to the worker thread; never blocks.
  */
 public interface UdpBatchSocket extends Pollable, AutoCloseable {
-    /** Address and port it receives on. */
+    /** Returns the address and port to which the socket is bound. */
     InetSocketAddress localAddress();
 
-    /** How it does it, for people: {@code "linux (sendmmsg)"}, {@code "netty"}. */
+    /** Returns a human-readable name of the implementation, such as {@code "linux (sendmmsg)"} or {@code "netty"}. */
     String kind();
 
     /**
-     * Appends received datagrams to the batch, each with its sender as {@linkplain PacketBatch#peerHigh peer}, until there are no more
-     * or the batch is full. A datagram larger than a slot is appended as dropped ({@code DATAGRAM_TRUNCATED}).
+     * Appends received datagrams to the batch until none are left or the batch is full. Each sender is recorded as the
+     * packet's {@linkplain PacketBatch#peerHigh peer}. A datagram larger than a slot is appended and marked as dropped
+     * ({@code DATAGRAM_TRUNCATED}).
      *
-     * @return how many were appended
-     * @throws IOException the socket is of no use any more
+     * @return the number of datagrams appended
+     * @throws IOException if the socket has failed permanently
      */
     int receive(PacketBatch batch) throws IOException;
 
     /**
-     * Sends packets {@code from} (inclusive) to {@code to} (exclusive) to their {@linkplain PacketBatch#peerHigh peers}, but for those
-     * that are dropped already. Each segment of one that is {@linkplain PacketBatch#isCut cut} is a datagram. The outer source port is chosen by the packet's {@linkplain PacketBatch#flow flow hash} (RFC 7348 section
-     * 5). What the socket does not take is marked as dropped ({@code UNDERLAY_FULL}, {@code UNDERLAY_TOO_BIG}, {@code
-     * UNDERLAY_UNREACHABLE}, {@code UNDERLAY_REFUSED}).
+     * Sends packets {@code from} (inclusive) to {@code to} (exclusive) to their {@linkplain PacketBatch#peerHigh
+     * peers}, skipping dropped packets. Each segment of a {@linkplain PacketBatch#isCut segmented} packet is sent as
+     * one datagram. The packet's {@linkplain PacketBatch#flow flow hash} selects the outer source port (RFC 7348
+     * section 5). Packets that the socket rejects are marked as dropped ({@code UNDERLAY_FULL},
+     * {@code UNDERLAY_TOO_BIG}, {@code UNDERLAY_UNREACHABLE}, {@code UNDERLAY_REFUSED}).
      */
     void send(PacketBatch batch, int from, int to);
 
-    /** Closes it. The worker must have let go of it. Idempotent. */
+    /** Closes the socket. The worker must have stopped using it. Idempotent. */
     @Override
     void close();
 }

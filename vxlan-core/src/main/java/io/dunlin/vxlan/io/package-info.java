@@ -1,4 +1,4 @@
-/** Devices and sockets by the batch: their interfaces, and the ones that run on any operating system. */
+/** Batch-oriented device and socket interfaces, and their portable implementations. */
 @NullMarked
 package io.dunlin.vxlan.io;
 

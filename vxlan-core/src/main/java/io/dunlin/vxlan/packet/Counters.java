@@ -6,10 +6,10 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * What one worker counted. Written by its thread alone, read by any: opaque accesses, so that a reader sees whole numbers that never go
- * back, and a writer pays for no fence.
+ * The counters of one worker. Only the worker thread writes them, and any thread may read them. Opaque accesses
+ * guarantee that readers see untorn, monotonic values without the writer paying for a fence.
  */
-@SuppressWarnings("EnumOrdinal") // both enums are append only, and an array is the fastest map there is
+@SuppressWarnings("EnumOrdinal") // both enums are append-only, and array indexing is the fastest lookup
 public final class Counters {
     private static final VarHandle CELL = MethodHandles.arrayElementVarHandle(long[].class);
     private static final Counter[] COUNTERS = Counter.values();
@@ -18,15 +18,15 @@ public final class Counters {
     private final long[] counts = new long[COUNTERS.length];
     private final long[] drops = new long[REASONS.length];
 
-    /** All zero. */
+    /** Creates counters that start at zero. */
     public Counters() {}
 
-    /** Worker's thread. */
+    /** Adds to a counter. Confined to the worker thread. */
     public void add(Counter counter, long amount) {
         add(counts, counter.ordinal(), amount);
     }
 
-    /** Worker's thread. */
+    /** Counts one dropped packet. Confined to the worker thread. */
     public void drop(DropReason reason) {
         add(drops, reason.ordinal(), 1);
     }
@@ -36,17 +36,17 @@ public final class Counters {
         CELL.setOpaque(cells, index, before + amount);
     }
 
-    /** Any thread. */
+    /** Returns the value of a counter. Thread-safe. */
     public long get(Counter counter) {
         return (long) CELL.getOpaque(counts, counter.ordinal());
     }
 
-    /** Any thread. */
+    /** Returns the number of packets dropped for the given reason. Thread-safe. */
     public long get(DropReason reason) {
         return (long) CELL.getOpaque(drops, reason.ordinal());
     }
 
-    /** Each counter, in the order of a packet's way. Any thread. */
+    /** Returns a snapshot of all counters, in pipeline order. Thread-safe. */
     public Map<Counter, Long> counts() {
         var snapshot = new EnumMap<Counter, Long>(Counter.class);
         for (Counter counter : COUNTERS) {
@@ -55,7 +55,7 @@ public final class Counters {
         return snapshot;
     }
 
-    /** Each reason that occurred. Any thread. */
+    /** Returns a snapshot of the nonzero drop counts. Thread-safe. */
     public Map<DropReason, Long> drops() {
         var snapshot = new EnumMap<DropReason, Long>(DropReason.class);
         for (DropReason reason : REASONS) {

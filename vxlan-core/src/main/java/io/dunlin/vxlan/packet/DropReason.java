@@ -1,54 +1,55 @@
 package io.dunlin.vxlan.packet;
 
 /**
- * Why a packet was not forwarded. A bad packet is never an exception: it is one of these and a counter.
+ * The reason why a packet was not forwarded. A bad packet never causes an exception; it is dropped and counted under
+ * one of these reasons.
  *
- * <p>Append only: the ordinal is the counter's index.
+ * <p>Only append new constants: the ordinal is the counter's index.
  */
 public enum DropReason {
-    // ---- the datagram from the underlay, and its VXLAN header
+    // ---- the underlay datagram and its VXLAN header
     DATAGRAM_TRUNCATED("datagram larger than the receive slot"),
     VXLAN_TRUNCATED("datagram shorter than a VXLAN header"),
     VXLAN_FLAGS("VXLAN header without the valid-VNI flag, or not VXLAN at all"),
-    UNKNOWN_VNI("VNI of no network on this node"),
-    UNKNOWN_VTEP("sender is no VTEP of that network"),
+    UNKNOWN_VNI("VNI does not belong to any network on this node"),
+    UNKNOWN_VTEP("sender is not a VTEP of that network"),
 
     // ---- the inner Ethernet frame
     ETHERNET_TRUNCATED("frame shorter than an Ethernet header"),
     VLAN_TAGGED("inner frame carries a VLAN tag (RFC 7348 section 6.1)"),
     ETHERTYPE("inner frame is neither IPv4, IPv6 nor ARP"),
     WRONG_MAC("inner destination MAC is not the endpoint's"),
-    MULTICAST("multicast or broadcast, which is not carried"),
+    MULTICAST("multicast and broadcast are not supported"),
 
     // ---- ARP and neighbour discovery
     ARP_MALFORMED("ARP message that is not IPv4 over Ethernet, or truncated"),
-    ARP_UNANSWERED("ARP for an address that is not here, or an ARP reply nobody asked for"),
+    ARP_UNANSWERED("ARP request for a non-local address, or an unsolicited ARP reply"),
     ND_MALFORMED("neighbour solicitation with a wrong length, hop limit, checksum or option"),
-    ND_UNANSWERED("neighbour discovery for an address that is not here, or of another type"),
+    ND_UNANSWERED("neighbour solicitation for a non-local address, or another neighbour discovery message"),
 
     // ---- the inner IP packet
     IP_TRUNCATED("packet shorter than an IP header"),
-    IP_VERSION("IP version is neither 4 nor 6, or not the one the frame announced"),
+    IP_VERSION("IP version is neither 4 nor 6, or does not match the EtherType"),
     IPV4_HEADER_LENGTH("IPv4 header length below 20 bytes or beyond the packet"),
     IPV4_CHECKSUM("IPv4 header checksum is wrong"),
-    IPV4_OPTION("IPv4 source route, or options that do not parse"),
-    IP_LENGTH("IP length field disagrees with the bytes that came"),
-    IP_FRAGMENT("fragment that overlaps the transport header, reaches past 65,535 bytes, or has an odd size"),
-    IPV6_EXTENSION("IPv6 extension headers that do not parse, or a routing header of type 0"),
-    TRANSPORT_TRUNCATED("TCP, UDP or ICMP header does not fit the packet"),
-    MARTIAN("source or destination is loopback, unspecified, IPv4-mapped or multicast where it cannot be"),
+    IPV4_OPTION("IPv4 source route, or malformed options"),
+    IP_LENGTH("IP length field does not match the received length"),
+    IP_FRAGMENT("fragment overlaps the transport header, extends past 65,535 bytes, or has an invalid size"),
+    IPV6_EXTENSION("malformed IPv6 extension headers, or a type 0 routing header"),
+    TRANSPORT_TRUNCATED("TCP, UDP or ICMP header is truncated"),
+    MARTIAN("invalid source or destination address: loopback, unspecified, IPv4-mapped or multicast"),
 
     // ---- forwarding
     SPOOFED_SOURCE("source address does not belong to the endpoint or VTEP that sent it"),
     UNKNOWN_DESTINATION("no endpoint of the network has the destination address"),
-    GATEWAY("packet for the gateway address that asks for nothing it offers"),
+    GATEWAY("packet for a protocol or port that the gateway address does not serve"),
     TOO_BIG("packet larger than the inner MTU"),
-    TTL_EXPIRED("packet without hops left"),
+    TTL_EXPIRED("TTL or hop limit is zero"),
     HAIRPIN("packet from the underlay whose destination is not on this node"),
 
-    // ---- the way out
-    DEVICE_FULL("the endpoint's device takes no more packets for now"),
-    DEVICE_DOWN("the endpoint's device is down or gone"),
+    // ---- output
+    DEVICE_FULL("the queue of the endpoint's device is full"),
+    DEVICE_DOWN("the endpoint's device is down or has been deleted"),
     DEVICE_REFUSED("the endpoint's device refused the packet"),
     UNDERLAY_FULL("the socket's send buffer or the interface's queue is full"),
     UNDERLAY_TOO_BIG("the underlay's path MTU is smaller than the packet"),
@@ -56,32 +57,33 @@ public enum DropReason {
     UNDERLAY_REFUSED("the socket refused the packet"),
 
     // ---- offloads
-    OFFLOAD("the device handed over a super-packet or a partial checksum that does not fit the packet"),
+    OFFLOAD("the device's GSO or checksum offload metadata is inconsistent with the packet"),
 
     // ---- encryption
-    NO_SECURITY_ASSOCIATION("there is no security association to send by to the VTEP of an encrypted network"),
+    NO_SECURITY_ASSOCIATION("no outbound security association for the VTEP of an encrypted network"),
     SECURITY_ASSOCIATION_USED_UP("the security association has no sequence numbers left"),
-    ESP_MALFORMED("ESP packet that is too short, or whose padding or UDP header does not fit"),
-    ESP_UNKNOWN_SPI("ESP packet whose SPI is of no security association with its sender"),
-    ESP_REPLAYED("ESP packet that came before, or is too old to tell"),
-    ESP_NOT_AUTHENTIC("ESP packet that was not sealed with the key, or was changed on the way"),
-    ESP_OTHER_PROTOCOL("ESP packet that carries something else than VXLAN"),
-    NOT_ENCRYPTED("packet of an encrypted network that came in the clear"),
-    NETWORK_NOT_ENCRYPTED("encrypted packet of a network that is not"),
-    NAT_KEEPALIVE("keepalive of a NAT (RFC 3948 section 4), which asks for nothing"),
+    ESP_MALFORMED("ESP packet is too short, or has invalid padding or an invalid UDP header"),
+    ESP_UNKNOWN_SPI("ESP packet's SPI matches no security association with its sender"),
+    ESP_REPLAYED("ESP packet is a replay, or is older than the replay window"),
+    ESP_NOT_AUTHENTIC("ESP packet failed authentication: wrong key, or modified in transit"),
+    ESP_OTHER_PROTOCOL("ESP packet carries a protocol other than VXLAN"),
+    NOT_ENCRYPTED("unencrypted packet for an encrypted network"),
+    NETWORK_NOT_ENCRYPTED("encrypted packet for an unencrypted network"),
+    NAT_KEEPALIVE("NAT keepalive (RFC 3948 section 4), which needs no reply"),
 
     // ---- services
-    SERVICE_UNAVAILABLE("the service has no backend for it or does not offer the port, or a flow has its ports"),
-    SERVICE_NO_FLOW("packet to a virtual IP that belongs to no flow, and begins none"),
-    SERVICE_FRAGMENT("fragment to a virtual IP whose first has not come"),
-    SERVICE_ICMP("ICMP error to a virtual IP that quotes no flow"),
+    SERVICE_UNAVAILABLE(
+            "the service has no available backend or does not expose the port, or the flow's ports are in use"),
+    SERVICE_NO_FLOW("packet to a virtual IP neither belongs to a flow nor starts one"),
+    SERVICE_FRAGMENT("fragment to a virtual IP arrived without the first fragment"),
+    SERVICE_ICMP("ICMP error to a virtual IP does not match any flow"),
 
     // ---- congestion
-    CONGESTED("marked as congested on the underlay, for a sender that understands no marks (RFC 6040 section 4.2)"),
+    CONGESTED("congestion mark on the underlay for a packet that is not ECN-capable (RFC 6040 section 4.2)"),
 
-    // ---- the way to the outside
+    // ---- egress
     OUTSIDE_REFUSED(
-            "for an address or port beyond the overlay that workloads may not reach, or neither TCP, UDP nor ping, or a fragment");
+            "egress to a forbidden address or port, with a protocol other than TCP, UDP or ping, or as a fragment");
 
     private final String description;
 
@@ -89,7 +91,7 @@ public enum DropReason {
         this.description = description;
     }
 
-    /** One line for people: what was wrong with the packet. */
+    /** Returns a one-line, human-readable description of why the packet was dropped. */
     public String description() {
         return description;
     }

@@ -5,64 +5,68 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packets in one block of off-heap memory, so that headers are prepended and stripped where a packet lies. A packet is never copied
- * between the device and the socket, and never becomes an object: stages name it by its index.
+ * A batch of packets in one block of off-heap memory, in which headers are prepended and stripped in place. Packets are
+ * not copied between the device and the socket, and are not represented as objects: stages refer to them by index.
  *
- * <p><b>Slots.</b> What one receive brings goes into a slot, which has {@link #HEADROOM} bytes before it. That is one packet; or, where the
- * kernel has joined datagrams of one flow (UDP_GRO), several that lie side by side.
+ * <p><b>Slots.</b> Each receive operation fills one slot, which has {@link #HEADROOM} bytes of headroom. A slot holds
+ * one packet, or several contiguous datagrams of one flow that the kernel coalesced (UDP_GRO).
  *
- * <p><b>Super-packets.</b> A TCP or UDP packet of up to 64 KiB may stand for many, each with {@link #segmentSize} bytes of its payload. It
- * takes four forms:
- *
+ * <p><b>GSO and GRO packets</b>, called super-packets in method names. A TCP or UDP packet of up to 64 KiB can
+ * represent many segments, each with {@link #segmentSize} bytes of payload. It has four forms:
  * <pre>
- *   as a device hands it over     [headers|payload...................]
- *   {@linkplain #cut cut}, for the underlay       [head][head][head] apart, |payload|payload|payl| where it is
- *   {@linkplain #laySideBySide sealed}       [..................][..................][...............] elsewhere, in one piece
- *   {@linkplain #join joined}, for a device        [headers|payload] → [payload] → [payl], packets that arrived one by one
+ *   as read from a device         [headers|payload...................]
+ *   {@linkplain #cut segmented}, for the underlay   [head][head][head] stored separately, |payload|payload|payl| in place
+ *   {@linkplain #laySideBySide encrypted}                     [..........][..........][.......] contiguous, in a separate area
+ *   {@linkplain #join coalesced}, for a device       [headers|payload] → [payload] → [payl], a chain of received packets
  * </pre>
  *
- * So payload is never copied: encryption writes it elsewhere as it goes, and system calls gather the rest.
+ * <p>The payload is therefore never copied: encryption writes its output to the separate area, and system calls use
+ * gather I/O for the rest.
  *
- * <p>Life of a batch: {@link #clear}, a device or socket {@linkplain #append appends}, stages rewrite or {@linkplain #drop drop}, a
- * device or socket sends. The batch belongs to the thread that runs the worker; devices and sockets borrow it for the time of a call
- * and keep nothing of it.
+ * <p><b>Life cycle.</b> After {@link #clear}, a device or socket {@linkplain #append appends} packets, stages rewrite
+ * or {@linkplain #drop drop} them, and a device or socket sends them. The worker thread owns the batch. Devices and
+ * sockets borrow it for the duration of a call and must not retain references to it.
  *
- * <p>Accesses are not synchronized. Nothing is allocated after construction.
+ * <p>Not thread-safe. Nothing is allocated after construction.
  */
 public final class PacketBatch implements AutoCloseable {
     /**
-     * Free bytes before a packet as it is received. Enough for an ICMPv6 error (48) around it, then Ethernet (14), VXLAN (8) and the ESP
-     * and UDP headers (24) of an encrypted network; a multiple of 64 so that packets start on a cache line.
+     * The free bytes before a received packet. They fit the headers of an ICMPv6 error (48), Ethernet (14), VXLAN (8),
+     * and ESP with UDP (24). The value is a multiple of 64 so that packets start on a cache line.
      */
     public static final int HEADROOM = 128;
 
-    /** Free bytes after the largest packet: what encryption appends (padding 3 + 2, integrity check value 16), rounded up. */
+    /**
+     * The free bytes after a maximum-size packet: the ESP padding (3), trailer (2) and integrity check value (16),
+     * rounded up.
+     */
     public static final int TAILROOM = 64;
 
-    /** Packets that one slot can hold, and segments a super-packet can be cut into: as many as Linux joins or cuts (UDP_MAX_SEGMENTS). */
+    /** The maximum number of packets per slot and of segments per GSO packet. It equals Linux's UDP_MAX_SEGMENTS. */
     public static final int MAX_SEGMENTS = 128;
 
     /**
-     * Bytes of a segment's head: what goes before it on the wire (46 with ESP), and its own IP and TCP headers. That is more than the
-     * longest of IPv4 (60 + 60), and leaves IPv6 some extension headers.
+     * The space for a segment's head, in bytes. A head consists of the encapsulation headers (46 with ESP) and the
+     * segment's IP and transport headers. The space exceeds the longest IPv4 and TCP headers (60 + 60), and allows for
+     * some IPv6 extension headers.
      */
     public static final int HEAD_ROOM = 192;
 
-    /** Packets that the largest batch holds. */
+    /** The maximum capacity of a batch, in packets. */
     public static final int MAX_CAPACITY = 16_384;
 
-    /** Value of {@link #transport} where no transport header is in the packet, or nobody has looked yet. */
+    /** The value of {@link #transport} if the packet has no transport header or has not been parsed yet. */
     public static final int NO_TRANSPORT = -1;
 
-    /** Value of {@link #next} behind the last packet of a super-packet. */
+    /** The value of {@link #next} for the last segment of a coalesced packet. */
     public static final int NO_PACKET = -1;
 
-    /** Bytes that fill a batch, unless it is told otherwise. */
+    /** The default number of received bytes at which a batch is full. */
     private static final int ENOUGH_BYTES = 64 << 10;
 
     private static final int MOST_BYTES = 64 << 20;
 
-    /** Bytes that a segment to be sealed has beside its head and its payload: what is prepended and what encryption appends. */
+    /** The maximum number of bytes that encryption adds before and after a segment's head and payload. */
     private static final int SEALED_ROOM = 64;
 
     private static final int NONE = -1;
@@ -70,7 +74,7 @@ public final class PacketBatch implements AutoCloseable {
     private static final byte ECN = 3;
     private static final byte OPENED = 4;
 
-    /** Of a closed batch. */
+    /** Replaces the memory of a closed batch. */
     private static final Memory NO_MEMORY = Memory.of(new byte[0]);
 
     private Memory memory;
@@ -97,7 +101,9 @@ public final class PacketBatch implements AutoCloseable {
     private final long[] peerHigh;
     private final long[] peerLow;
     private final int[] peerPort;
-    /** How each came: marks of congestion, and whether it was {@link #OPENED}. In one, as it is compared for each packet. */
+    /**
+     * Each packet's ECN bits and {@link #OPENED} flag, packed into one byte because they are compared for every packet.
+     */
     private final byte[] arrival;
 
     private final @Nullable DropReason[] dropped;
@@ -110,7 +116,7 @@ public final class PacketBatch implements AutoCloseable {
     private final int[] headLength;
     private final int[] body;
     private final int[] cutPayload;
-    /** Where the first of the datagrams is that lie side by side; {@link #NONE}: there are none. */
+    /** The offset of each packet's first contiguous datagram, or {@link #NONE}. */
     private final int[] sideBySide;
 
     private final int[] fullDatagram;
@@ -119,40 +125,41 @@ public final class PacketBatch implements AutoCloseable {
     private final int[] first;
 
     /**
-     * As {@link #PacketBatch(int, int, int)}, for one packet or one super-packet per slot.
+     * Creates a batch with capacity for one packet per slot, or the segments of a GSO packet. See
+     * {@link #PacketBatch(int, int, int)}.
      */
     public PacketBatch(int slots, int room) {
         this(slots, room, slots + MAX_SEGMENTS);
     }
 
     /**
-     * @param slots receives it takes, 1 to 1024
-     * @param room bytes of the largest receive, 576 to 65,535
-     * @param capacity packets, and segments of super-packets, that it holds in all: slots + {@link #MAX_SEGMENTS} to 16,384. It is full
-     *     before that is too little for another slot.
+     * @param slots the number of receive slots, 1 to 1024
+     * @param room the maximum size of one receive, 576 to 65,535 bytes
+     * @param capacity the total number of packets and GSO segments, from slots + {@link #MAX_SEGMENTS} to 16,384. The
+     *     batch is full once the remaining capacity might not suffice for another slot.
      */
     public PacketBatch(int slots, int room, int capacity) {
         this(slots, room, capacity, ENOUGH_BYTES);
     }
 
     /**
-     * As {@link #PacketBatch(int, int, int)}, for more or less than 64 KiB at a time.
+     * Creates a batch like {@link #PacketBatch(int, int, int)}, with a byte limit other than 64 KiB.
      *
-     * @param enoughBytes it is {@linkplain #isFull full} with so many, though it has slots left: 1 to 64 MiB
+     * @param enoughBytes the number of received bytes at which the batch is {@linkplain #isFull full} even if slots
+     *     remain, from 1 byte to 64 MiB
      */
     public PacketBatch(int slots, int room, int capacity, int enoughBytes) {
         if (enoughBytes < 1 || enoughBytes > MOST_BYTES) {
-            throw new IllegalArgumentException(
-                    "batch that is full with " + enoughBytes + " bytes: allowed are 1 to " + MOST_BYTES);
+            throw new IllegalArgumentException("batch limit of " + enoughBytes + " bytes: expected 1 to " + MOST_BYTES);
         }
         if (slots < 1 || slots > 1024) {
-            throw new IllegalArgumentException("batch of " + slots + " slots: allowed are 1 to 1024");
+            throw new IllegalArgumentException("batch of " + slots + " slots: expected 1 to 1024");
         }
         if (room < 576 || room > 65_535) {
-            throw new IllegalArgumentException("batch for packets of " + room + " bytes: allowed are 576 to 65535");
+            throw new IllegalArgumentException("batch for packets of " + room + " bytes: expected 576 to 65535");
         }
         if (capacity < slots + MAX_SEGMENTS || capacity > MAX_CAPACITY) {
-            throw new IllegalArgumentException("batch of " + slots + " slots for " + capacity + " packets: allowed are "
+            throw new IllegalArgumentException("batch of " + slots + " slots for " + capacity + " packets: expected "
                     + (slots + MAX_SEGMENTS) + " to 16384");
         }
         this.slots = slots;
@@ -188,67 +195,73 @@ public final class PacketBatch implements AutoCloseable {
         this.first = new int[capacity];
     }
 
-    /** Behind the slots and the heads of what is cut apart. */
+    /** Returns the offset of the area for contiguous datagrams, which follows the slots and the segment heads. */
     private int sideBySideStart() {
         return slots * slotSize + capacity * HEAD_ROOM;
     }
 
-    /** All payload that a batch can hold, with what each of its segments may have around it. */
+    /**
+     * Returns the size of the area for contiguous datagrams: the batch's maximum payload plus the maximum overhead of
+     * every segment.
+     */
     private int sideBySideRoom() {
         return enoughBytes + room + capacity * (HEAD_ROOM + SEALED_ROOM);
     }
 
-    /** The memory that {@link #start} counts in. */
+    /** Returns the memory to which {@link #start} and all other offsets refer. */
     public Memory memory() {
         return memory;
     }
 
-    /** Receives it takes. */
+    /** Returns the number of receive slots. */
     public int slots() {
         return slots;
     }
 
-    /** Slots that something was received into. */
+    /** Returns the number of slots in use. */
     public int slotsUsed() {
         return slotsUsed;
     }
 
-    /** Packets it can hold: indices are below. */
+    /** Returns the maximum number of packets. All packet indexes are below this value. */
     public int capacity() {
         return capacity;
     }
 
-    /** Bytes of the largest packet that can be received into a slot. */
+    /** Returns the maximum number of bytes that can be received into one slot. */
     public int room() {
         return room;
     }
 
-    /** Packets it holds, dropped ones included. */
+    /** Returns the number of packets, including dropped ones. */
     public int count() {
         return count;
     }
 
-    /** Bytes that were received into it, dropped packets included. */
+    /** Returns the number of bytes received, including those of dropped packets. */
     public int bytes() {
         return bytes;
     }
 
-    /** Whether it takes no more: all slots are used, or it has as much as is good to handle at once. */
+    /** Returns whether the batch is full: all slots are in use, or it has reached its byte or segment limit. */
     public boolean isFull() {
         return slotsUsed == slots || bytes >= enoughBytes || segments > capacity - MAX_SEGMENTS;
     }
 
-    /** Receives it has room for, even if each brings {@link #MAX_SEGMENTS} packets; at least one unless it is full. */
+    /**
+     * Returns how many more receives fit, even if each yields {@link #MAX_SEGMENTS} packets. The result is at least 1
+     * unless the batch is full.
+     */
     public int receivesLeft() {
         return Math.min(slots - slotsUsed, (capacity - segments) / MAX_SEGMENTS);
     }
 
-    /** Bytes that it takes before it is full. The last receive may bring more. */
+    /** Returns the number of bytes remaining until the batch is full. The last receive may exceed it. */
     public int bytesLeft() {
         return Math.max(0, enoughBytes - bytes);
     }
 
-    /** Forgets all packets. */
+    /** Removes all packets. */
     public void clear() {
         slotsUsed = 0;
         count = 0;
@@ -258,20 +271,20 @@ public final class PacketBatch implements AutoCloseable {
         bytes = 0;
     }
 
-    /** Where the next receive is to go: an offset into {@link #memory()} with {@link #room()} bytes behind it. */
+    /** Returns the offset in {@link #memory()} for the next receive. {@link #room()} bytes are available there. */
     public int nextStart() {
         return slotStart(slotsUsed);
     }
 
-    /** Where the receive that takes slot number {@code slot} is to go; for several at once. */
+    /** Returns the offset for a receive into the given slot, for callers that receive into several slots at once. */
     public int slotStart(int slot) {
         return Objects.checkIndex(slot, slots) * slotSize + HEADROOM;
     }
 
     /**
-     * Takes the {@code bytes} that were received at {@link #nextStart()} as the next packet.
+     * Adds the {@code bytes} received at {@link #nextStart()} as the next packet.
      *
-     * @return its index
+     * @return the packet's index
      */
     public int append(int bytes) {
         int slot = takeSlot(bytes);
@@ -279,10 +292,10 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Takes the {@code bytes} that were received at {@link #nextStart()} as packets of {@code size} bytes each, the last of which may be
-     * shorter. Beyond {@link #MAX_SEGMENTS} they are one, and dropped.
+     * Adds the {@code bytes} received at {@link #nextStart()} as packets of {@code size} bytes each; the last may be
+     * shorter. If there are more than {@link #MAX_SEGMENTS}, the remainder becomes one dropped packet.
      *
-     * @return the first one's index
+     * @return the index of the first packet
      */
     public int append(int bytes, int size) {
         if (size <= 0 || size >= bytes) {
@@ -292,7 +305,7 @@ public final class PacketBatch implements AutoCloseable {
         int index = count;
         int at = slot + HEADROOM;
         int end = at + bytes;
-        int lowest = slot; // before the first one there is headroom; before the others, another packet
+        int lowest = slot; // only the first packet has headroom; the others directly follow their predecessor
         for (int i = 1; i < MAX_SEGMENTS && end - at > size; i++) {
             add(at, size, lowest, at + size);
             at += size;
@@ -310,7 +323,7 @@ public final class PacketBatch implements AutoCloseable {
             throw new IllegalStateException("batch of " + slots + " slots is full");
         }
         if (taken < 0 || taken > room) {
-            throw new IllegalArgumentException("packet of " + taken + " bytes in a slot of " + room);
+            throw new IllegalArgumentException("packet of " + taken + " bytes exceeds the slot size of " + room);
         }
         bytes += taken;
         return slotsUsed++ * slotSize;
@@ -341,23 +354,23 @@ public final class PacketBatch implements AutoCloseable {
         return index;
     }
 
-    /** Offset of the packet's first byte in {@link #memory()}. */
+    /** Returns the offset of the packet's first byte in {@link #memory()}. */
     public int start(int index) {
         return start[index];
     }
 
-    /** Bytes of the packet; of a joined super-packet, of its first part. */
+    /** Returns the packet's length in bytes. For a coalesced packet, this is the length of its first segment. */
     public int length(int index) {
         return length[index];
     }
 
-    /** Address of the packet's first byte, for a system call. */
+    /** Returns the native address of the packet's first byte, for system calls. */
     public long address(int index) {
         return memory.address() + start[index];
     }
 
     /**
-     * Grows the packet at its front by {@code bytes}, whose content is undefined.
+     * Extends the packet at the front by {@code bytes} uninitialized bytes.
      *
      * @return the new {@link #start}
      */
@@ -372,8 +385,9 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Sees to it that {@code bytes} can be prepended. Where another packet lies before this one, it is moved back, so that the {@link
-     * #transport} moves with it. There must be as much room in what the packet has lost of its length.
+     * Ensures that {@code bytes} can be prepended. If another packet directly precedes this one, this packet and its
+     * {@link #transport} offset are moved to a higher offset. The packet must have been shortened by enough to make
+     * that possible.
      */
     public void ensureHeadroom(int index, int bytes) {
         int missing = floor[index] + bytes - start[index];
@@ -381,7 +395,7 @@ public final class PacketBatch implements AutoCloseable {
             return;
         }
         if (start[index] + length[index] + missing > ceiling[index]) {
-            throw new IllegalArgumentException("no room to move a packet by " + missing + " bytes");
+            throw new IllegalArgumentException("not enough space to move a packet by " + missing + " bytes");
         }
         memory.copy(start[index], start[index] + missing, length[index]);
         start[index] += missing;
@@ -391,7 +405,7 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Shrinks the packet at its front by {@code bytes}.
+     * Removes {@code bytes} from the front of the packet.
      *
      * @return the new {@link #start}
      */
@@ -404,20 +418,20 @@ public final class PacketBatch implements AutoCloseable {
         return start[index];
     }
 
-    /** Whether the packet can have {@code bytes} where it begins now: behind it may lie another. */
+    /** Returns whether the packet can be resized to {@code bytes} in place without overwriting whatever follows it. */
     public boolean hasRoom(int index, int bytes) {
         return bytes <= ceiling[index] - start[index];
     }
 
-    /** Cuts or grows the packet at its end, so that it has {@code bytes}. */
+    /** Truncates or extends the packet at its end to a length of {@code bytes}. */
     public void resize(int index, int bytes) {
         if (bytes < 0 || !hasRoom(index, bytes)) {
-            throw new IllegalArgumentException("no room for a packet of " + bytes + " bytes");
+            throw new IllegalArgumentException("not enough space for a packet of " + bytes + " bytes");
         }
         length[index] = bytes;
     }
 
-    /** Hash of the inner flow (addresses, protocol, ports): packets of one flow have the same, in both directions. */
+    /** Returns the hash of the inner flow (addresses, protocol and ports), which is the same for both directions. */
     public int flow(int index) {
         return flow[index];
     }
@@ -427,14 +441,14 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Offset of the transport header in {@link #memory()}, {@link #NO_TRANSPORT} in a fragment that has none. It does not move when
-     * headers are prepended or stripped.
+     * Returns the offset of the transport header in {@link #memory()}, or {@link #NO_TRANSPORT} for a fragment without
+     * one. Prepending or stripping headers does not change it.
      */
     public int transport(int index) {
         return transport[index];
     }
 
-    /** Number of the protocol the inner packet carries, behind all extension headers (see {@code IpProtocol}). */
+    /** Returns the inner packet's IP protocol number, after any extension headers (see {@code IpProtocol}). */
     public int protocol(int index) {
         return protocol[index] & 0xff;
     }
@@ -445,13 +459,14 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Upper 64 bits of the underlay address the packet came from or goes to, as in {@link io.dunlin.vxlan.wire.IpAddress#high()}.
+     * Returns the high 64 bits of the peer's underlay address, as in {@link io.dunlin.vxlan.wire.IpAddress#high()}. The
+     * peer is the packet's sender or destination.
      */
     public long peerHigh(int index) {
         return peerHigh[index];
     }
 
-    /** Lower 64 bits of that address. */
+    /** Returns the low 64 bits of the peer's underlay address. */
     public long peerLow(int index) {
         return peerLow[index];
     }
@@ -461,7 +476,7 @@ public final class PacketBatch implements AutoCloseable {
         peerLow[index] = low;
     }
 
-    /** UDP port of that address that the packet goes to; 0 for the socket's own, which is all peers' but where one has another. */
+    /** Returns the destination UDP port at the peer, or 0 for the default, which is the socket's own port. */
     public int peerPort(int index) {
         return peerPort[index];
     }
@@ -470,7 +485,7 @@ public final class PacketBatch implements AutoCloseable {
         peerPort[index] = port;
     }
 
-    /** Congestion notification in the underlay's IP header, that the packet came with or leaves with: two bits (RFC 3168). */
+    /** Returns the two ECN bits of the outer IP header, as received or to be sent (RFC 3168). */
     public int ecn(int index) {
         return arrival[index] & ECN;
     }
@@ -479,7 +494,9 @@ public final class PacketBatch implements AutoCloseable {
         arrival[index] = (byte) (arrival[index] & ~ECN | bits);
     }
 
-    /** Whether the packet came sealed, and was opened: its peer is proven to have sent it. */
+    /**
+     * Returns whether the packet arrived encrypted and has been decrypted, which authenticates its peer as the sender.
+     */
     public boolean isOpened(int index) {
         return (arrival[index] & OPENED) != 0;
     }
@@ -488,12 +505,18 @@ public final class PacketBatch implements AutoCloseable {
         arrival[index] |= OPENED;
     }
 
-    /** Whether two packets came with the same marks of congestion, and both or none of them {@linkplain #isOpened sealed}. */
+    /**
+     * Returns whether two packets arrived with the same ECN bits, and either both or neither were {@linkplain #isOpened
+     * encrypted}.
+     */
     public boolean cameAlike(int one, int other) {
         return arrival[one] == arrival[other];
     }
 
-    /** Bytes of payload in each segment that the packet stands for, the last of which may have fewer; 0: it is an ordinary packet. */
+    /**
+     * Returns the payload size in bytes of each segment of a GSO packet (the last may be shorter), or 0 for an ordinary
+     * packet.
+     */
     public int segmentSize(int index) {
         return segmentSize[index];
     }
@@ -502,36 +525,36 @@ public final class PacketBatch implements AutoCloseable {
         return segmentSize[index] != 0;
     }
 
-    /** Makes it a super-packet, with {@code bytes} of payload in each segment, 1 to 65,535. */
+    /** Marks the packet as a GSO packet with {@code bytes} of payload per segment, 1 to 65,535. */
     public void setSegmentSize(int index, int bytes) {
         segmentSize[index] = bytes;
         segments += Math.min(segmentsOf(length[index], bytes), MAX_SEGMENTS) - 1;
     }
 
-    /** Makes it an ordinary packet again. */
+    /** Marks the packet as an ordinary, non-GSO packet. */
     public void setOrdinary(int index) {
         segmentSize[index] = 0;
     }
 
     /**
-     * Whether the transport checksum covers the pseudo-header only, and somebody has yet to complete it: over all bytes from {@link
-     * #checksumFrom} to the packet's end, stored at {@link #checksumAt}.
+     * Returns whether the transport checksum is partial, covering only the pseudo-header. To complete it, the bytes
+     * from {@link #checksumFrom} to the end of the packet must be summed and the result stored at {@link #checksumAt}.
      */
     public boolean isChecksumPartial(int index) {
         return checksumFrom[index] != NONE;
     }
 
-    /** Offset in {@link #memory()} of the first byte that a partial checksum has to be completed with. */
+    /** Returns the offset in {@link #memory()} at which the coverage of a partial checksum begins. */
     public int checksumFrom(int index) {
         return checksumFrom[index];
     }
 
-    /** Offset in {@link #memory()} of that checksum. */
+    /** Returns the offset of the partial checksum field in {@link #memory()}. */
     public int checksumAt(int index) {
         return checksumAt[index];
     }
 
-    /** Says that the checksum at {@code at} is partial. Both offsets must lie within the packet. */
+    /** Marks the checksum at {@code at} as partial. Both offsets must be within the packet. */
     public void setChecksumPartial(int index, int from, int at) {
         checksumFrom[index] = from;
         checksumAt[index] = at;
@@ -541,25 +564,25 @@ public final class PacketBatch implements AutoCloseable {
         checksumFrom[index] = NONE;
     }
 
-    /** Says that the packet is not what was received, but an ordinary one that was built in its place. */
+    /** Clears the GSO and partial checksum state, after the packet has been overwritten with a new one. */
     public void setRewritten(int index) {
         segmentSize[index] = 0;
         checksumFrom[index] = NONE;
     }
 
     /**
-     * Cuts a super-packet: from now on it is its {@link #segments}, each a {@link #head}, whose content is undefined, and a {@link
-     * #body}, which is its share of the payload.
+     * Splits a GSO packet into {@link #segments}. Each consists of an uninitialized {@link #head} and a {@link #body},
+     * which is its part of the payload.
      *
-     * @param headers bytes of the packet before its payload
-     * @param headBytes of each head, up to {@link #HEAD_ROOM}
-     * @throws IllegalArgumentException if there are more than {@link #MAX_SEGMENTS}
+     * @param headers the length of the packet's headers, in bytes
+     * @param headBytes the length of each head, up to {@link #HEAD_ROOM}
+     * @throws IllegalArgumentException if there would be more than {@link #MAX_SEGMENTS} segments
      */
     public void cut(int index, int headers, int headBytes) {
         int count = segmentsOf(length[index] - headers, segmentSize[index]);
         if (count > MAX_SEGMENTS || headBytes > HEAD_ROOM || headsUsed + count > capacity) {
             throw new IllegalArgumentException(
-                    "cannot cut into " + count + " segments with heads of " + headBytes + " bytes");
+                    "cannot split into " + count + " segments with heads of " + headBytes + " bytes");
         }
         heads[index] = slots * slotSize + headsUsed * HEAD_ROOM;
         headsUsed += count;
@@ -570,18 +593,19 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Says that what is sent of a packet that is cut are other bytes than its heads and bodies: {@link #datagram}s side by side, all of one
-     * length but the last. Their content is undefined; heads and bodies stay what they are.
+     * Reserves contiguous {@link #datagram}s that are sent instead of a segmented packet's heads and bodies. All but
+     * the last have the same length. Their contents are uninitialized, and the heads and bodies are not modified.
      *
-     * @param full bytes of each datagram but the last
-     * @param last bytes of the last one
-     * @throws IllegalArgumentException if they are longer than encryption makes them
+     * @param full the length of each datagram except the last, in bytes
+     * @param last the length of the last datagram, in bytes
+     * @throws IllegalArgumentException if the datagrams are longer than encryption requires
      */
     public void laySideBySide(int index, int full, int last) {
         int count = cutInto[index];
         int bytes = (count - 1) * full + last;
         if (full - headLength[index] - segmentSize[index] > SEALED_ROOM || sideBySideUsed + bytes > sideBySideRoom()) {
-            throw new IllegalArgumentException("cannot lay " + count + " segments of " + full + " bytes side by side");
+            throw new IllegalArgumentException(
+                    "cannot reserve contiguous space for " + count + " segments of " + full + " bytes");
         }
         sideBySide[index] = sideBySideStart() + sideBySideUsed;
         sideBySideUsed += bytes;
@@ -590,12 +614,12 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Brings segment {@code k} of a packet that is cut into one piece where its payload is: its head goes before that, over payload of the
-     * segments before it, which are done with. So one goes from the first to the last.
+     * Makes segment {@code k} of a segmented packet contiguous by copying its head in front of its payload. This
+     * overwrites the payload of earlier segments, so segments must be processed from first to last.
      *
-     * @param before bytes to be prepended to the head
-     * @return offset of the first of these
-     * @throws IllegalArgumentException if there is no headroom for them
+     * @param before the number of bytes to reserve before the head
+     * @return the offset of the first reserved byte
+     * @throws IllegalArgumentException if there is not enough headroom
      */
     public int gather(int index, int k, int before) {
         int at = body(index, k) - headLength[index];
@@ -606,7 +630,7 @@ public final class PacketBatch implements AutoCloseable {
         return at - before;
     }
 
-    /** Segments of {@code size} bytes, the last of which may be shorter, that make up a payload. */
+    /** Returns the number of segments of at most {@code size} bytes that a payload needs. */
     public static int segmentsOf(int payload, int size) {
         return (payload + size - 1) / size;
     }
@@ -615,47 +639,50 @@ public final class PacketBatch implements AutoCloseable {
         return heads[index] != NONE;
     }
 
-    /** Packets that leave for the underlay: 1 unless it is cut. */
+    /** Returns the number of datagrams sent for the packet, which is 1 unless it is segmented. */
     public int segments(int index) {
         return isCut(index) ? cutInto[index] : 1;
     }
 
-    /** Offset of segment {@code k}'s head in {@link #memory()}. */
+    /** Returns the offset of segment {@code k}'s head in {@link #memory()}. */
     public int head(int index, int k) {
         return heads[index] + k * HEAD_ROOM;
     }
 
-    /** Bytes of each head. */
+    /** Returns the length of each segment's head, in bytes. */
     public int headLength(int index) {
         return headLength[index];
     }
 
-    /** Offset of segment {@code k}'s payload in {@link #memory()}. */
+    /** Returns the offset of segment {@code k}'s payload in {@link #memory()}. */
     public int body(int index, int k) {
         return body[index] + k * segmentSize[index];
     }
 
-    /** Bytes of segment {@code k}'s payload. */
+    /** Returns the length of segment {@code k}'s payload, in bytes. */
     public int bodyLength(int index, int k) {
         return Math.min(segmentSize[index], cutPayload[index] - k * segmentSize[index]);
     }
 
-    /** Whether it is cut, and what is sent of it lies side by side. */
+    /** Returns whether the packet is segmented and its datagrams are stored contiguously. */
     public boolean isSideBySide(int index) {
         return sideBySide[index] != NONE;
     }
 
-    /** Offset of what is sent of segment {@code k}, where segments lie side by side. */
+    /** Returns the offset of segment {@code k}'s datagram, for a packet whose datagrams are contiguous. */
     public int datagram(int index, int k) {
         return sideBySide[index] + k * fullDatagram[index];
     }
 
-    /** Its bytes. */
+    /** Returns the length of segment {@code k}'s datagram, in bytes. */
     public int datagramLength(int index, int k) {
         return k == cutInto[index] - 1 ? lastDatagram[index] : fullDatagram[index];
     }
 
-    /** Bytes of all that the packet stands for, with headers: its segments if it is cut, its parts if it is joined. */
+    /**
+     * Returns the packet's total length in bytes, including headers and all segments of a segmented or coalesced
+     * packet.
+     */
     public int totalLength(int index) {
         if (isSideBySide(index)) {
             return (cutInto[index] - 1) * fullDatagram[index] + lastDatagram[index];
@@ -671,10 +698,10 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Makes {@code part}, stripped to its payload, the next part of the super-packet that begins with packet {@code index}. It is no
-     * packet of its own any more.
+     * Appends {@code part}, already stripped to its payload, to the coalesced packet that starts with packet
+     * {@code index}. The part is then no longer sent separately.
      *
-     * @param last the super-packet's last part so far: {@code index} itself, or what was joined before
+     * @param last the current last part of the chain, which is {@code index} if nothing has been appended yet
      */
     public void join(int index, int last, int part) {
         next[last] = part;
@@ -682,9 +709,9 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Makes the first part of a super-packet that was joined a packet of its own again, and the next one the first.
+     * Detaches the first part of a coalesced packet and makes it an ordinary packet. The next part becomes the first.
      *
-     * @return that next one, {@link #NO_PACKET} behind the last
+     * @return the next part, or {@link #NO_PACKET} if there is none
      */
     public int detach(int index) {
         int part = next[index];
@@ -694,17 +721,20 @@ public final class PacketBatch implements AutoCloseable {
         return part;
     }
 
-    /** The part that follows this one in a super-packet that was joined, {@link #NO_PACKET} behind the last. */
+    /** Returns the next part of a coalesced packet, or {@link #NO_PACKET} after the last. */
     public int next(int index) {
         return next[index];
     }
 
-    /** Whether it was joined to another: not to be sent by itself. */
+    /** Returns whether the packet was coalesced into an earlier one and must not be sent separately. */
     public boolean isPart(int index) {
         return first[index] != index;
     }
 
-    /** Takes the packet out of what later stages see, with all that was joined to it. The first reason stays. */
+    /**
+     * Marks the packet and all parts coalesced into it as dropped, so that later stages skip them. An earlier drop
+     * reason is kept.
+     */
     public void drop(int index, DropReason reason) {
         for (int part = index; part != NO_PACKET; part = next[part]) {
             if (dropped[part] == null) {
@@ -713,7 +743,9 @@ public final class PacketBatch implements AutoCloseable {
         }
     }
 
-    /** Takes back that the packet was dropped, with all that was joined to it: there is another way. */
+    /**
+     * Clears the drop mark of the packet and all parts coalesced into it, so that sending can be retried another way.
+     */
     public void revive(int index) {
         for (int part = index; part != NO_PACKET; part = next[part]) {
             dropped[part] = null;
@@ -724,12 +756,12 @@ public final class PacketBatch implements AutoCloseable {
         return dropped[index] != null;
     }
 
-    /** Why the packet was dropped; null while it lives. */
+    /** Returns the reason why the packet was dropped, or null if it was not. */
     public @Nullable DropReason dropReason(int index) {
         return dropped[index];
     }
 
-    /** Lets go of the memory: a packet that is looked at from now on is out of bounds. */
+    /** Releases the memory. Any later access to packet data is out of bounds. */
     @Override
     public void close() {
         memory = NO_MEMORY;

@@ -1,4 +1,7 @@
-/** Packets in batches, and what becomes of them: the currency between devices, stages and sockets. */
+/**
+ * Packet batches, which devices, pipeline stages and sockets exchange, and the counters and drop reasons for their
+ * packets.
+ */
 @NullMarked
 package io.dunlin.vxlan.packet;
 

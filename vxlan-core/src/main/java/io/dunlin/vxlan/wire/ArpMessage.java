@@ -25,14 +25,17 @@ public final class ArpMessage {
     public static final int REQUEST = 1;
     public static final int REPLY = 2;
 
-    /** Hardware type 1, protocol type 0x0800, lengths 6 and 4: the first six bytes of each message. */
+    /** The first six bytes of every message: hardware type 1, protocol type 0x0800, and address lengths 6 and 4. */
     private static final int ETHERNET_IPV4 = 0x0001_0800;
 
     private static final int LENGTHS_6_4 = 0x0604;
 
     private ArpMessage() {}
 
-    /** Whether {@code available} bytes hold a message: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a message. The accessors rely on this as their only bounds
+     * check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }

@@ -1,8 +1,8 @@
 package io.dunlin.vxlan.wire;
 
 /**
- * Control packet of Bidirectional Forwarding Detection (RFC 5880 section 4.1), as its seamless form uses it (RFC 7880): who asks sets the demand bit
- * and the other's discriminator, and who answers clears the bit and exchanges the discriminators.
+ * Control packet of Bidirectional Forwarding Detection (RFC 5880 section 4.1), as used by Seamless BFD (RFC 7880). The initiator sets the demand bit
+ * and the reflector's discriminator. The reflector clears the bit and swaps the discriminators.
  *
  * <pre>{@code
  *  0                   1                   2                   3
@@ -23,7 +23,7 @@ package io.dunlin.vxlan.wire;
  * }</pre>
  */
 public final class BfdHeader {
-    /** The UDP port that questions of the seamless form go to, and answers come from (RFC 7881). */
+    /** The UDP port to which Seamless BFD requests are sent and from which replies come (RFC 7881). */
     public static final int SEAMLESS_PORT = 7784;
 
     public static final int VERSION_DIAGNOSTIC = 0;
@@ -35,7 +35,7 @@ public final class BfdHeader {
     public static final int DESIRED_MIN_TX = 12;
     public static final int REQUIRED_MIN_RX = 16;
     public static final int REQUIRED_MIN_ECHO_RX = 20;
-    /** Without authentication. */
+    /** The packet length without an authentication section, in bytes. */
     public static final int LENGTH = 24;
 
     private static final int VERSION = 1;
@@ -49,12 +49,14 @@ public final class BfdHeader {
 
     private BfdHeader() {}
 
-    /** Whether {@code available} bytes hold a packet: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a packet. The accessors rely on this as their only bounds check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
 
-    /** Whether a receiver may take the packet at all (RFC 5880 section 6.8.6). Padding may follow it (RFC 9764). */
+    /** Returns whether the packet is valid (RFC 5880 section 6.8.6). Trailing padding is allowed (RFC 9764). */
     public static boolean isRight(Memory memory, int at) {
         return memory.u8(at + VERSION_DIAGNOSTIC) >>> 5 == VERSION
                 && memory.u8(at + PACKET_LENGTH) == LENGTH
@@ -63,7 +65,7 @@ public final class BfdHeader {
                 && myDiscriminator(memory, at) != 0;
     }
 
-    /** Whether it asks, rather than answers. */
+    /** Returns whether the packet is a request rather than a reply. */
     public static boolean isQuestion(Memory memory, int at) {
         return (memory.u8(at + STATE_FLAGS) & DEMAND) != 0;
     }
@@ -77,9 +79,9 @@ public final class BfdHeader {
     }
 
     /**
-     * Writes a question (RFC 7880 section 7.3.2).
+     * Writes a request (RFC 7880 section 7.3.2).
      *
-     * @param intervalMicros to the next one, at least
+     * @param intervalMicros the minimum interval until the next request, in microseconds
      */
     public static void writeQuestion(Memory memory, int at, int mine, int yours, int intervalMicros) {
         memory.i32(at, VERSION << 29 | DOWN << 16 | DEMAND << 16 | 1 << 8 | LENGTH);
@@ -90,9 +92,9 @@ public final class BfdHeader {
     }
 
     /**
-     * Turns a question into its answer, where it is (RFC 7880 section 7.2.2).
+     * Rewrites a request into its reply, in place (RFC 7880 section 7.2.2).
      *
-     * @param intervalMicros between questions that are still answered
+     * @param intervalMicros the minimum interval between requests that this side supports, in microseconds
      */
     public static void answer(Memory memory, int at, int intervalMicros) {
         boolean isPoll = (memory.u8(at + STATE_FLAGS) & POLL) != 0;

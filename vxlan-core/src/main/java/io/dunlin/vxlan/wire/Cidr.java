@@ -1,32 +1,33 @@
 package io.dunlin.vxlan.wire;
 
 /**
- * An address range in prefix notation: 10.0.0.0/24, fd00::/64. No IPv4 address is in an IPv6 range, though ::/0 spans the mapped form
- * that {@link IpAddress} keeps them in.
+ * An address range in CIDR notation, such as 10.0.0.0/24 or fd00::/64. An IPv6 range never contains an IPv4 address,
+ * even though ::/0 spans the IPv4-mapped form that {@link IpAddress} uses.
  *
- * @param base the first address; its host bits are 0
- * @param prefix its fixed bits: 0 to 32 for IPv4, 0 to 128 for IPv6
+ * @param base the first address, whose host bits must be 0
+ * @param prefix the prefix length: 0 to 32 for IPv4, 0 to 128 for IPv6
  */
 public record Cidr(IpAddress base, int prefix) {
     public Cidr {
         if (prefix < 0 || prefix > base.bits()) {
             throw new IllegalArgumentException(
-                    "prefix length /" + prefix + " of " + base + " is out of range: allowed are 0 to " + base.bits());
+                    "prefix length /" + prefix + " of " + base + " is out of range: expected 0 to " + base.bits());
         }
         if (!mask(base, prefix).equals(base)) {
-            throw new IllegalArgumentException(base + "/" + prefix + " has bits set behind its prefix: did you mean "
+            throw new IllegalArgumentException(base + "/" + prefix + " has host bits set: did you mean "
                     + mask(base, prefix) + "/" + prefix + "?");
         }
         if (last(base, prefix).isIpv4() != base.isIpv4()) {
             throw new IllegalArgumentException(
-                    base + "/" + prefix + " ends among the IPv4-mapped addresses ::ffff:0:0/96, which stand for IPv4");
+                    base + "/" + prefix + " ends inside ::ffff:0:0/96, which is reserved for IPv4-mapped addresses");
         }
     }
 
     /**
-     * Reads {@code ADDRESS/PREFIX}.
+     * Parses {@code ADDRESS/PREFIX}.
      *
-     * @throws IllegalArgumentException naming what was given and what would do
+     * @throws IllegalArgumentException if the text is not valid CIDR notation; the message names the input and the
+     *     expected form
      */
     public static Cidr parse(String text) {
         int slash = text.indexOf('/');
@@ -40,7 +41,7 @@ public record Cidr(IpAddress base, int prefix) {
         return contains(address.high(), address.low());
     }
 
-    /** As {@link #contains(IpAddress)}, for an address that is in two longs: allocates nothing. */
+    /** An allocation-free variant of {@link #contains(IpAddress)} for an address given as two longs. */
     public boolean contains(long high, long low) {
         int hostBits = base.bits() - prefix;
         return IpAddress.isIpv4(high, low) == base.isIpv4()
@@ -52,12 +53,12 @@ public record Cidr(IpAddress base, int prefix) {
         return contains(other.base) || other.contains(base);
     }
 
-    /** The {@code offset}-th address of the range, counted from its base; not checked against its end. */
+    /** Returns the address at {@code offset} from the base. The offset is not checked against the size of the range. */
     public IpAddress address(int offset) {
         return new IpAddress(base.high(), base.low() + offset);
     }
 
-    /** The last address of the range: for an IPv4 subnet its broadcast address. */
+    /** Returns the last address of the range, which for an IPv4 subnet is the broadcast address. */
     public IpAddress last() {
         return last(base, prefix);
     }

@@ -1,13 +1,12 @@
 package io.dunlin.vxlan.wire;
 
 /**
- * Explicit congestion notification (RFC 3168): the last two bits of IPv4's type of service and of IPv6's traffic class.
- *
+ * Explicit Congestion Notification (RFC 3168): the low two bits of the IPv4 type of service and the IPv6 traffic class.
  * <pre>
- *   00 Not-ECT   the sender does not understand marks: congestion is shown by a loss
- *   01 ECT(1)    it does
- *   10 ECT(0)    it does
- *   11 CE        a router on the way was congested
+ *   00 Not-ECT   the sender is not ECN-capable, so congestion is signaled by loss
+ *   01 ECT(1)    the sender is ECN-capable
+ *   10 ECT(0)    the sender is ECN-capable
+ *   11 CE        a router on the path was congested
  * </pre>
  */
 public final class Ecn {
@@ -18,18 +17,18 @@ public final class Ecn {
 
     private static final int MASK = 3;
 
-    /** Bits of IPv6's second byte below the traffic class's last ones. */
+    /** The position of the ECN bits in the second byte of an IPv6 header. */
     private static final int IPV6_SHIFT = 4;
 
     private Ecn() {}
 
-    /** The field of the IP header at {@code at}. */
+    /** Returns the ECN field of the IP header at {@code at}. */
     public static int of(Memory memory, int at) {
         int second = memory.u8(at + 1);
         return (IpHeader.version(memory, at) == 4 ? second : second >>> IPV6_SHIFT) & MASK;
     }
 
-    /** Changes the field, and the checksum of an IPv4 header with it. */
+    /** Sets the ECN field and, for IPv4, updates the header checksum. */
     public static void set(Memory memory, int at, int ecn) {
         int before = memory.u16(at);
         if (IpHeader.version(memory, at) == 4) {

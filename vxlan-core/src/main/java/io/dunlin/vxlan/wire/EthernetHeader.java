@@ -33,7 +33,9 @@ public final class EthernetHeader {
 
     private EthernetHeader() {}
 
-    /** Whether {@code available} bytes hold a header: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a header. The accessors rely on this as their only bounds check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
@@ -54,9 +56,9 @@ public final class EthernetHeader {
         return type == TYPE_VLAN || type == TYPE_SERVICE_VLAN;
     }
 
-    /** Whether two headers are the same. */
+    /** Returns whether two headers are identical. */
     public static boolean areEqual(Memory memory, int one, int other) {
-        int lastEight = LENGTH - Long.BYTES; // two of them compared twice
+        int lastEight = LENGTH - Long.BYTES; // the two 8-byte reads overlap by two bytes
         return memory.i64(one) == memory.i64(other) && memory.i64(one + lastEight) == memory.i64(other + lastEight);
     }
 

@@ -5,30 +5,30 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Cuts packets that are larger than a network carries into fragments (RFC 791 section 3.2, RFC 8200 section 4.5), which the receiver's kernel puts together. Answers of name servers are
- * often that large. Any thread.
+ * Fragments packets that exceed a network's MTU (RFC 791 section 3.2, RFC 8200 section 4.5), as DNS responses often do.
+ * The receiver's kernel reassembles them. Thread-safe.
  */
 public final class Fragmenter {
     private static final int HOP_LIMIT = 64;
 
-    /** Offsets count in these, so each fragment but the last is a multiple of it. */
+    /** The unit of fragment offsets, in bytes. The payload of every fragment except the last is a multiple of it. */
     private static final int UNIT = 8;
 
     private final int mtu;
     private final AtomicInteger identification;
 
     /**
-     * Cuts for one network.
+     * Creates a fragmenter for one network.
      *
-     * @param mtu the most bytes of a fragment, with its IP header
-     * @param identification of the first packet that is cut; the others count on from there
+     * @param mtu the maximum size of a fragment in bytes, including its IP header
+     * @param identification the IP identification of the first fragmented packet, incremented for each later one
      */
     public Fragmenter(int mtu, int identification) {
         this.mtu = mtu;
         this.identification = new AtomicInteger(identification);
     }
 
-    /** Hands on the packet, whole if it is small enough. */
+    /** Passes the packet to {@code network}, as fragments if it exceeds the MTU. */
     public void cut(IpPacket packet, Consumer<ByteBuffer> network) {
         ByteBuffer whole = packet.bytes();
         if (whole.remaining() <= mtu) {

@@ -1,7 +1,7 @@
 package io.dunlin.vxlan.wire;
 
 /**
- * ICMP (RFC 792) and ICMPv6 (RFC 4443) header: both begin alike.
+ * ICMP (RFC 792) and ICMPv6 (RFC 4443) header, which have the same layout.
  *
  * <pre>{@code
  *  0                   1                   2                   3
@@ -26,19 +26,21 @@ public final class IcmpHeader {
     public static final int ECHO_REQUEST = 8;
     public static final int TIME_EXCEEDED = 11;
     public static final int PARAMETER_PROBLEM = 12;
-    /** Code of {@link #UNREACHABLE}: fragmentation needed and "don't fragment" set; the next hop's MTU in bytes 6 and 7 (RFC 1191). */
+    /**
+     * A code for {@link #UNREACHABLE}: fragmentation needed and DF set. Bytes 6 and 7 hold the next-hop MTU (RFC 1191).
+     */
     public static final int FRAGMENTATION_NEEDED = 4;
 
-    /** Code of {@link #UNREACHABLE}: nobody listens on the port. */
+    /** A code for {@link #UNREACHABLE}: no socket is listening on the port. */
     public static final int PORT_UNREACHABLE = 3;
 
     /** ICMPv6: destination unreachable. */
     public static final int V6_UNREACHABLE = 1;
-    /** Code of {@link #V6_UNREACHABLE}: nobody listens on the port. */
+    /** A code for {@link #V6_UNREACHABLE}: no socket is listening on the port. */
     public static final int V6_PORT_UNREACHABLE = 4;
-    /** ICMPv6: packet too big; the MTU in bytes 4 to 7. */
+    /** ICMPv6: packet too big. Bytes 4 to 7 hold the MTU. */
     public static final int V6_TOO_BIG = 2;
-    /** ICMPv6: types below are errors, types from here on are not. */
+    /** The first informational ICMPv6 type. All lower types are errors. */
     public static final int V6_FIRST_INFORMATIONAL = 128;
 
     public static final int V6_ECHO_REQUEST = 128;
@@ -50,7 +52,9 @@ public final class IcmpHeader {
 
     private IcmpHeader() {}
 
-    /** Whether {@code available} bytes hold a header: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a header. The accessors rely on this as their only bounds check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
@@ -63,31 +67,31 @@ public final class IcmpHeader {
         return memory.u8(at + CODE);
     }
 
-    /** Of an echo request or reply. */
+    /** Returns the identifier of an echo request or reply. */
     public static int identifier(Memory memory, int at) {
         return memory.u16(at + REST);
     }
 
-    /** The checksum field, 0 to 0xffff. */
+    /** Returns the checksum field, 0 to 0xffff. */
     public static int checksum(Memory memory, int at) {
         return memory.u16(at + CHECKSUM);
     }
 
-    /** Writes type, code and the four bytes after the checksum, and a checksum of 0. */
+    /** Writes the type, the code and the four bytes after the checksum, and sets the checksum to 0. */
     public static void write(Memory memory, int at, int type, int code, int rest) {
         memory.i32(at, type << 24 | code << 16);
         memory.i32(at + REST, rest);
     }
 
-    /** Changes the type, and the checksum with it; the code stays. */
+    /** Sets the type and updates the checksum. The code is not changed. */
     public static void setType(Memory memory, int at, int type) {
         int before = memory.u16(at);
         int after = type << 8 | (before & 0xff);
         memory.u16(at, after);
         int checksum = InternetChecksum.update(memory.u16(at + CHECKSUM), before, after);
-        // An echo reply with identifier, sequence number and payload 0 is the one message without any bit set. Its
-        // checksum is 0xffff,
-        // where the update says 0, as it does for a payload that sums up to 0xffff. 0xffff is right for both.
+        // An echo reply whose identifier, sequence number and payload are 0 is the only all-zero message. Its checksum
+        // must be 0xffff, but the incremental update yields 0, as it also does for a payload that sums to 0xffff.
+        // 0xffff is valid in both cases.
         if (checksum == 0 && after == 0 && memory.i32(at + REST) == 0) {
             checksum = 0xffff;
         }
@@ -98,12 +102,15 @@ public final class IcmpHeader {
         memory.u16(at + CHECKSUM, checksum);
     }
 
-    /** Sets the checksum of an ICMP message over IPv4, whose field is 0 now. */
+    /** Computes and stores the checksum of an ICMPv4 message. The checksum field must be 0. */
     public static void completeIpv4(Memory memory, int at, int bytes) {
         setChecksum(memory, at, InternetChecksum.finish(InternetChecksum.sum(memory, at, bytes)));
     }
 
-    /** Sets the checksum of an ICMPv6 message, whose field is 0 now, with the pseudo-header of the IPv6 header at {@code ip}. */
+    /**
+     * Computes and stores the checksum of an ICMPv6 message, using the pseudo-header of the IPv6 header at {@code ip}.
+     * The checksum field must be 0.
+     */
     public static void completeIpv6(Memory memory, int ip, int at, int bytes) {
         long pseudo = InternetChecksum.pseudoHeaderIpv6(memory, ip, IpProtocol.ICMPV6, bytes);
         setChecksum(memory, at, InternetChecksum.finish(pseudo + InternetChecksum.sum(memory, at, bytes)));

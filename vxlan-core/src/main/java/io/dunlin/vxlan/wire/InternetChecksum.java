@@ -5,23 +5,23 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * The Internet checksum (RFC 1071), and its incremental update (RFC 1624).
+ * The Internet checksum (RFC 1071) and its incremental update (RFC 1624).
  *
- * <p>Partial sums are kept in the machine's byte order, as the sum does not care which order it is taken in (RFC 1071 section 2 (B));
- * only {@link #finish} turns the result round. A partial sum is a non-negative long; several are joined with {@code +}, as long as all
- * but the last cover an even number of bytes.
+ * <p>Partial sums are kept in native byte order, because the sum is independent of byte order (RFC 1071 section 2 (B));
+ * only {@link #finish} swaps the result. A partial sum is a non-negative long. Partial sums can be combined with
+ * {@code +} if all but the last cover an even number of bytes.
  */
 public final class InternetChecksum {
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED;
     private static final boolean LITTLE_ENDIAN = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
     private static final long LOW_HALF = 0xffff_ffffL;
 
-    /** Bytes from which a loop is worth its beginning and end. */
+    /** The minimum length in bytes at which the loop outweighs its setup cost. */
     private static final int LONG_ENOUGH = 128;
 
     private InternetChecksum() {}
 
-    /** Partial sum of {@code bytes} bytes. An odd last byte counts as if a zero followed it. */
+    /** Returns the partial sum of {@code bytes} bytes. An odd final byte is padded with zero. */
     public static long sum(Memory memory, int from, int bytes) {
         long sum = 0;
         int at = from;
@@ -31,7 +31,7 @@ public final class InternetChecksum {
             at += bytes & ~7;
             rest = bytes & 7;
         }
-        // Headers are short: no loop, and none that would tell the compiler of all loops here that they are short.
+        // Short inputs such as headers avoid the loop, so that they do not skew the JIT's profile of its trip count.
         if (rest >= 32) {
             if ((rest & 64) != 0) {
                 sum += fourWords(memory, at) + fourWords(memory, at + 32);
@@ -68,9 +68,9 @@ public final class InternetChecksum {
     }
 
     /**
-     * The sum of {@code words} times 8 bytes, in the shape that C2 turns into vector instructions: an int that counts one by one, one load
-     * and one sum, nothing unrolled by hand. 60 GB/s at 1,400 bytes where two sums over a long that counts bytes gave 21
-     * (docs/adr/0011, ChecksumBenchmark).
+     * Sums {@code words} 8-byte words in a loop that C2 can vectorize: an int counter with step 1, one load, one
+     * accumulator and no manual unrolling. It reaches 60 GB/s at 1,400 bytes, compared with 21 GB/s for two
+     * accumulators and a long byte counter (docs/adr/0011, ChecksumBenchmark).
      */
     private static long sumOfWords(MemorySegment memory, long from, int words) {
         long sum = 0;
@@ -88,64 +88,71 @@ public final class InternetChecksum {
         return halves(memory.hostI64(at));
     }
 
-    /** Both halves of 8 bytes, added: 33 bits, so that no sum of up to 2^30 of them has a carry to follow. */
+    /**
+     * Adds the two halves of a word. The result has at most 33 bits, so up to 2^30 results can be summed without
+     * overflow.
+     */
     private static long halves(long word) {
         return (word & LOW_HALF) + (word >>> 32);
     }
 
-    /** Partial sum of one 16-bit field that is not in memory, given as the number it stands for. */
+    /** Returns the partial sum of a 16-bit field given by its numeric value. */
     public static long word(int value) {
         return LITTLE_ENDIAN ? Short.reverseBytes((short) value) & 0xffff : value & 0xffff;
     }
 
-    /** What takes a 16-bit field out of a partial sum again that it is part of, as long as that is not all of it. */
+    /**
+     * Returns the term that removes a 16-bit field from a partial sum that includes it. The field must not be the only
+     * data in that sum.
+     */
     public static long without(int value) {
         return word(~value);
     }
 
-    /** The checksum field's value: the complement of the folded sum, 0 to 0xffff. */
+    /** Returns the value for the checksum field: the complement of the folded sum, 0 to 0xffff. */
     public static int finish(long sum) {
         int folded = ~fold(sum) & 0xffff;
         return LITTLE_ENDIAN ? Short.reverseBytes((short) folded) & 0xffff : folded;
     }
 
-    /** Whether a sum that was taken over everything, the checksum field included, says that nothing was changed. */
+    /** Returns whether a sum over all covered data, including the checksum field, indicates a valid checksum. */
     public static boolean isRight(long sum) {
         return fold(sum) == 0xffff;
     }
 
     /**
-     * The value of a checksum field that is yet to be completed by others: the sum itself, not its complement.
+     * Returns the field value for a partial checksum: the folded sum itself, not its complement.
      *
-     * @param sum over the pseudo-header
+     * @param sum the partial sum of the pseudo-header
      */
     public static int partial(long sum) {
         return ~finish(sum) & 0xffff;
     }
 
     /**
-     * Completes a checksum whose field, at {@code at}, holds the sum over the pseudo-header.
+     * Completes a partial checksum whose field, at offset {@code at}, holds the pseudo-header sum.
      *
-     * @param from first byte that is covered, and {@code at} with it
-     * @param end behind the last one
+     * @param from the offset of the first covered byte; the covered range must include {@code at}
+     * @param end the offset after the last covered byte
      */
     public static void complete(Memory memory, int from, int at, int end) {
         int checksum = finish(sum(memory, from, end - from));
-        // UDP's zero stands for "none", and is sent as 0xffff (RFC 768). TCP's stays: readers take 0xffff for a wrong
-        // update (RFC 1624).
-        // No branch: one packet in 65,536 would take it, after the compiler has bet that none does.
+        // In UDP, 0 means "no checksum" and is sent as 0xffff (RFC 768). In TCP it stays 0, because receivers treat
+        // 0xffff as a faulty update (RFC 1624). This is branch-free because only one packet in 65,536 would take the
+        // branch and deoptimize the code.
         int isUdp = (at - from ^ UdpHeader.CHECKSUM) - 1 >> 31;
         int isZero = checksum - 1 >> 31;
         memory.u16(at, checksum | isUdp & isZero & 0xffff);
     }
 
     /**
-     * The checksum after a 16-bit field it covers has changed (RFC 1624, equation 3). The same as a full computation gives, but for data
-     * of which no bit is set any more: there it is 0 in place of 0xffff, and wrong. What is covered must hold something that is never 0.
+     * Returns the checksum after a covered 16-bit field has changed (RFC 1624, equation 3). The result equals a full
+     * recomputation unless all covered data is now zero, in which case it is incorrectly 0 instead of 0xffff. The
+     * covered data must therefore include a nonzero field.
      *
-     * @param checksum the field's value before
-     * @param before the changed field's value before
-     * @param after its value now
+     * @param checksum the old checksum
+     * @param before the old value of the changed field
+     * @param after the new value of the changed field
      */
     public static int update(int checksum, int before, int after) {
         int sum = (~checksum & 0xffff) + (~before & 0xffff) + (after & 0xffff);
@@ -154,19 +161,19 @@ public final class InternetChecksum {
         return ~sum & 0xffff;
     }
 
-    /** Partial sum of the pseudo-header of TCP and UDP over the IP version that the header at {@code ip} has. */
+    /** Returns the partial sum of the TCP or UDP pseudo-header for the IPv4 or IPv6 header at {@code ip}. */
     public static long pseudoHeader(Memory memory, int ip, int protocol, int transportBytes) {
         return IpHeader.version(memory, ip) == 4
                 ? pseudoHeaderIpv4(memory, ip, protocol, transportBytes)
                 : pseudoHeaderIpv6(memory, ip, protocol, transportBytes);
     }
 
-    /** Partial sum of the pseudo-header of TCP and UDP over IPv4 (RFC 9293 section 3.1). */
+    /** Returns the partial sum of the IPv4 pseudo-header for TCP and UDP (RFC 9293 section 3.1). */
     public static long pseudoHeaderIpv4(Memory memory, int ip, int protocol, int transportBytes) {
         return sum(memory, ip + Ipv4Header.SOURCE, 8) + word(protocol) + word(transportBytes);
     }
 
-    /** Partial sum of the pseudo-header of TCP, UDP and ICMPv6 over IPv6 (RFC 8200 section 8.1). */
+    /** Returns the partial sum of the IPv6 pseudo-header for TCP, UDP and ICMPv6 (RFC 8200 section 8.1). */
     public static long pseudoHeaderIpv6(Memory memory, int ip, int protocol, int transportBytes) {
         return sum(memory, ip + Ipv6Header.SOURCE, 32)
                 + word(protocol)

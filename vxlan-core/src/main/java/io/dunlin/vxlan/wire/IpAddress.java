@@ -8,18 +8,19 @@ import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
 
 /**
- * An IPv4 or IPv6 address as 128 bits; IPv4 in its mapped form ::ffff:a.b.c.d (RFC 4291 section 2.5.5.2), so that one table and one
- * comparison serve both. On the data path the two longs travel alone.
+ * An IPv4 or IPv6 address as 128 bits. IPv4 addresses use the mapped form ::ffff:a.b.c.d (RFC 4291 section 2.5.5.2), so
+ * that the same tables and comparisons serve both families. The data path passes the two longs directly instead of this
+ * record.
  *
- * @param high the upper 64 bits; 0 for IPv4
- * @param low the lower 64 bits; 0x0000ffff then the four bytes for IPv4
+ * @param high the high 64 bits; 0 for IPv4
+ * @param low the low 64 bits; for IPv4, 0x0000ffff followed by the four address bytes
  */
 public record IpAddress(long high, long low) implements Comparable<IpAddress> {
-    // compiled once: a node's file may have tens of thousands of addresses
+    // Precompiled, because a configuration file may contain tens of thousands of addresses.
     private static final Pattern IPV4 = Pattern.compile("(0|[1-9]\\d{0,2})(\\.(0|[1-9]\\d{0,2})){3}");
     private static final Pattern IPV6 = Pattern.compile("(?=.*:)[0-9a-fA-F:.]+");
 
-    /** Upper 32 of the lower 64 bits of an IPv4-mapped address. */
+    /** The prefix that an IPv4-mapped address has in its low 64 bits. */
     public static final long IPV4_PREFIX = 0x0000_ffff_0000_0000L;
 
     public static IpAddress ofIpv4(int bits) {
@@ -33,14 +34,13 @@ public record IpAddress(long high, long low) implements Comparable<IpAddress> {
     }
 
     /**
-     * Reads a literal like {@code 10.0.0.1} or {@code fd00::1}; never asks a name server.
+     * Parses a literal such as {@code 10.0.0.1} or {@code fd00::1}. Never performs a DNS lookup.
      *
-     * @throws IllegalArgumentException naming what was given
+     * @throws IllegalArgumentException if the text is not an IP address
      */
     public static IpAddress parse(String text) {
-        // Stricter than ofLiteral: an IPv4 literal only in full ("10.1" is none), without leading zeros, which some
-        // read as octal
-        // (RFC 6943 section 3.1.1), and no zone ("fe80::1%eth0").
+        // Stricter than ofLiteral: rejects abbreviated IPv4 literals ("10.1"), leading zeros, which some parsers read
+        // as octal (RFC 6943 section 3.1.1), and zones ("fe80::1%eth0").
         if (!IPV4.matcher(text).matches() && !IPV6.matcher(text).matches()) {
             throw notAnAddress(text);
         }
@@ -63,19 +63,19 @@ public record IpAddress(long high, long low) implements Comparable<IpAddress> {
         return isIpv4(high, low);
     }
 
-    /** The four bytes of an IPv4 address, the last four of an IPv6 address. */
+    /** Returns the low 32 bits, which for IPv4 are the whole address. */
     public int lowInt() {
         return (int) low;
     }
 
-    /** 32 or 128. */
+    /** Returns the address length in bits: 32 or 128. */
     public int bits() {
         return isIpv4() ? 32 : 128;
     }
 
     public InetAddress toInetAddress() {
         try {
-            // A mapped address would become an Inet4Address anyway; so each family is built as what it is.
+            // Build each family explicitly; the JDK would convert a mapped address to an Inet4Address anyway.
             return isIpv4()
                     ? InetAddress.getByAddress(
                             ByteBuffer.allocate(4).putInt(lowInt()).array())
@@ -84,18 +84,18 @@ public record IpAddress(long high, long low) implements Comparable<IpAddress> {
                             ByteBuffer.allocate(16).putLong(high).putLong(low).array(),
                             -1);
         } catch (UnknownHostException e) {
-            throw new AssertionError("4 and 16 bytes are an address", e);
+            throw new AssertionError("4 and 16 bytes are valid address lengths", e);
         }
     }
 
-    /** Unsigned order of the 128 bits. */
+    /** Compares addresses as unsigned 128-bit numbers. */
     @Override
     public int compareTo(IpAddress other) {
         int byHigh = Long.compareUnsigned(high, other.high);
         return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
     }
 
-    /** Dotted for IPv4, RFC 5952 (lower case, longest run of zeros shortened) for IPv6. */
+    /** Returns dotted-decimal notation for IPv4, and the canonical RFC 5952 form for IPv6. */
     @Override
     public String toString() {
         if (isIpv4()) {

@@ -1,20 +1,20 @@
 package io.dunlin.vxlan.wire;
 
 /**
- * What IPv4's and IPv6's headers have in common, for those who handle a packet of either alike.
+ * Version-independent accessors for IPv4 and IPv6 headers.
  *
- * <p>{@link IpAddress} is an allocation unless the compiler finds that it does not escape: code that runs for each packet reads
- * an address as two longs, an IPv4 one in its mapped form as {@link IpAddress} keeps it.
+ * <p>Returning an {@link IpAddress} allocates unless escape analysis removes the object. Per-packet code should
+ * therefore read an address as two longs, with IPv4 in the mapped form that {@link IpAddress} uses.
  */
 public final class IpHeader {
     private IpHeader() {}
 
-    /** The version field: 4, 6, or what nobody has defined. */
+    /** Returns the version field, which is 4 or 6 in a valid header. */
     public static int version(Memory memory, int at) {
         return memory.u8(at) >>> 4;
     }
 
-    /** Bytes of a header without options, of this address's version. */
+    /** Returns the length in bytes of a header without options for the address's IP version. */
     public static int length(IpAddress address) {
         return address.isIpv4() ? Ipv4Header.LENGTH : Ipv6Header.LENGTH;
     }
@@ -31,24 +31,24 @@ public final class IpHeader {
                 : new IpAddress(Ipv6Header.destinationHigh(memory, at), Ipv6Header.destinationLow(memory, at));
     }
 
-    /** The upper 64 bits of {@link #source}. */
+    /** Returns the high 64 bits of {@link #source}. */
     public static long sourceHigh(Memory memory, int at) {
         return version(memory, at) == 4 ? 0 : Ipv6Header.sourceHigh(memory, at);
     }
 
-    /** The lower 64 bits of {@link #source}. */
+    /** Returns the low 64 bits of {@link #source}. */
     public static long sourceLow(Memory memory, int at) {
         return version(memory, at) == 4
                 ? IpAddress.IPV4_PREFIX | Integer.toUnsignedLong(Ipv4Header.source(memory, at))
                 : Ipv6Header.sourceLow(memory, at);
     }
 
-    /** The upper 64 bits of {@link #destination}. */
+    /** Returns the high 64 bits of {@link #destination}. */
     public static long destinationHigh(Memory memory, int at) {
         return version(memory, at) == 4 ? 0 : Ipv6Header.destinationHigh(memory, at);
     }
 
-    /** The lower 64 bits of {@link #destination}. */
+    /** Returns the low 64 bits of {@link #destination}. */
     public static long destinationLow(Memory memory, int at) {
         return version(memory, at) == 4
                 ? IpAddress.IPV4_PREFIX | Integer.toUnsignedLong(Ipv4Header.destination(memory, at))
@@ -58,11 +58,11 @@ public final class IpHeader {
     /**
      * Writes a header without options.
      *
-     * @param payload bytes that follow
-     * @param hopLimit IPv4's time to live
-     * @param protocol IPv6's next header
-     * @param from of the same version as {@code to}
-     * @return where the payload begins
+     * @param payload the payload length, in bytes
+     * @param hopLimit the IPv6 hop limit or IPv4 time to live
+     * @param protocol the IPv4 protocol or IPv6 next header
+     * @param from the source address, of the same IP version as {@code to}
+     * @return the offset of the payload
      */
     public static int write(
             Memory memory, int at, int payload, int hopLimit, int protocol, IpAddress from, IpAddress to) {

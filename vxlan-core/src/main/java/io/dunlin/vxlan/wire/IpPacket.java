@@ -3,22 +3,21 @@ package io.dunlin.vxlan.wire;
 import java.nio.ByteBuffer;
 
 /**
- * A whole IPv4 or IPv6 packet, for programs that write and read the packets of an endpoint in memory:
- *
+ * A complete IPv4 or IPv6 packet, for applications that write and read the packets of an in-memory endpoint:
  * <pre>{@code
- * endpoint.packets().write(IpPacket.udp(from, 40000, to, 53, question).bytes());
- * IpPacket answer = IpPacket.read(buffer.flip());
+ * endpoint.packets().write(IpPacket.udp(from, 40000, to, 53, query).bytes());
+ * IpPacket response = IpPacket.read(buffer.flip());
  * }</pre>
  *
- * <p>Nothing on the data path uses it, as each one is an allocation. Immutable.
+ * <p>Immutable. The data path does not use this class, because it allocates.
  *
- * @param source the sender's address
- * @param destination of the same IP version
- * @param protocol what it carries, as in {@link IpProtocol}
- * @param payload what follows the IP header, as much as a packet of 65,535 bytes has room for; read-only
+ * @param source the source address
+ * @param destination the destination address, of the same IP version
+ * @param protocol the IP protocol number (see {@link IpProtocol})
+ * @param payload the read-only bytes after the IP header; the whole packet must not exceed 65,535 bytes
  */
 public record IpPacket(IpAddress source, IpAddress destination, int protocol, ByteBuffer payload) {
-    /** What hosts send by default (RFC 1700). */
+    /** The default TTL recommended by RFC 1700. */
     private static final int HOP_LIMIT = 64;
 
     private static final int MAX_PACKET = 65_535;
@@ -26,15 +25,15 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
     public IpPacket {
         if (source.isIpv4() != destination.isIpv4()) {
             throw new IllegalArgumentException(
-                    "packet from " + source + " to " + destination + ": these are of different IP versions");
+                    "packet from " + source + " to " + destination + ": the addresses have different IP versions");
         }
         if (protocol < 0 || protocol > 255) {
-            throw new IllegalArgumentException("protocol " + protocol + ": allowed are 0 to 255");
+            throw new IllegalArgumentException("protocol " + protocol + ": expected 0 to 255");
         }
         int most = MAX_PACKET - IpHeader.length(source);
         if (payload.remaining() > most) {
             throw new IllegalArgumentException(
-                    "payload of " + payload.remaining() + " bytes: allowed are up to " + most);
+                    "payload of " + payload.remaining() + " bytes: expected at most " + most);
         }
         payload = payload.slice().asReadOnlyBuffer();
     }
@@ -44,7 +43,7 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
         return payload.duplicate();
     }
 
-    /** A UDP datagram. */
+    /** Creates a UDP datagram. */
     public static IpPacket udp(
             IpAddress source, int sourcePort, IpAddress destination, int destinationPort, byte[] data) {
         int bytes = UdpHeader.LENGTH + data.length;
@@ -56,16 +55,16 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
 
     private static int port(int port) {
         if (port < 0 || port > 65_535) {
-            throw new IllegalArgumentException("port " + port + ": allowed are 0 to 65535");
+            throw new IllegalArgumentException("port " + port + ": expected 0 to 65535");
         }
         return port;
     }
 
     /**
-     * An echo request (RFC 792, RFC 4443), as ping(8) sends it.
+     * Creates an ICMP echo request (RFC 792, RFC 4443), as sent by ping(8).
      *
-     * @param identifier the same for all of one ping, 0 to 65,535
-     * @param sequence number of this one, 0 to 65,535
+     * @param identifier the identifier shared by all requests of one ping session, 0 to 65,535
+     * @param sequence the sequence number of this request, 0 to 65,535
      */
     public static IpPacket echoRequest(
             IpAddress source, IpAddress destination, int identifier, int sequence, byte[] data) {
@@ -79,10 +78,10 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
     }
 
     /**
-     * Takes a packet apart. IPv4's options are left out; extension headers of IPv6 are part of the payload.
+     * Parses a packet. IPv4 options are discarded, and IPv6 extension headers become part of the payload.
      *
-     * @param packet its remaining bytes are copied; its position stays
-     * @throws IllegalArgumentException if these bytes are no IP packet
+     * @param packet the buffer whose remaining bytes are copied; its position is not changed
+     * @throws IllegalArgumentException if the bytes are not an IP packet
      */
     public static IpPacket read(ByteBuffer packet) {
         var bytes = new byte[packet.remaining()];
@@ -106,24 +105,25 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
     }
 
     private static IllegalArgumentException notAPacket(byte[] bytes) {
-        return new IllegalArgumentException("these " + bytes.length + " bytes are no IPv4 or IPv6 packet");
+        return new IllegalArgumentException("these " + bytes.length + " bytes are not an IPv4 or IPv6 packet");
     }
 
-    /** What a UDP datagram or an ICMP message carries behind its header of eight bytes. */
+    /** Returns the data after the 8-byte UDP or ICMP header. */
     public ByteBuffer data() {
         if (payload.remaining() < UdpHeader.LENGTH) {
-            throw new IllegalStateException("no room for a header in " + payload.remaining() + " bytes");
+            throw new IllegalStateException(
+                    "payload of " + payload.remaining() + " bytes is too short for a UDP or ICMP header");
         }
         return payload.slice(UdpHeader.LENGTH, payload.remaining() - UdpHeader.LENGTH);
     }
 
-    /** The packet as it travels, with its checksums. */
+    /** Returns the packet in wire format, with checksums computed. */
     public ByteBuffer bytes() {
         int length = payload.remaining();
         Memory packet = Memory.of(new byte[IpHeader.length(source) + length]);
         int at = IpHeader.write(packet, 0, length, HOP_LIMIT, protocol, source, destination);
         packet.put(at, payload(), length);
-        if (length >= UdpHeader.LENGTH) { // as ICMP's
+        if (length >= UdpHeader.LENGTH) { // the ICMP header has the same length
             sum(packet, at, length);
         }
         return ByteBuffer.wrap(packet.toArray());
@@ -146,7 +146,7 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
                 IcmpHeader.completeIpv6(packet, 0, at, length);
             }
             default -> {
-                // its payload is taken as it is
+                // other protocols' payloads are left unchanged
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.dunlin.vxlan.wire;
 
-/** Numbers of the protocols that IP carries (IANA, "Assigned Internet Protocol Numbers"), as far as they are looked at. */
+/** The IP protocol numbers that Dunlin uses (IANA, "Assigned Internet Protocol Numbers"). */
 public final class IpProtocol {
     public static final int ICMP = 1;
     public static final int TCP = 6;

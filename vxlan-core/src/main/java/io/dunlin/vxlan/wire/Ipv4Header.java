@@ -31,24 +31,27 @@ public final class Ipv4Header {
     public static final int CHECKSUM = 10;
     public static final int SOURCE = 12;
     public static final int DESTINATION = 16;
-    /** Without options. */
+    /** The header length without options, in bytes. */
     public static final int LENGTH = 20;
 
-    /** Of {@link #fragment}: do not fragment. */
+    /** The "don't fragment" (DF) bit in {@link #fragment}. */
     public static final int DONT_FRAGMENT = 0x4000;
-    /** Of {@link #fragment}: more fragments follow. */
+    /** The "more fragments" (MF) bit in {@link #fragment}. */
     public static final int MORE_FRAGMENTS = 0x2000;
-    /** Of {@link #fragment}: offset in units of 8 bytes. */
+    /** The mask for the offset in {@link #fragment}, in units of 8 bytes. */
     public static final int OFFSET_MASK = 0x1fff;
 
     private Ipv4Header() {}
 
-    /** Whether {@code available} bytes hold a header without options: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a header without options. The accessors rely on this as their
+     * only bounds check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
 
-    /** Bytes of the header with its options: 0 to 60, legal from 20 on. */
+    /** Returns the header length in bytes, including options: 0 to 60, of which values below 20 are invalid. */
     public static int headerLength(Memory memory, int at) {
         return (memory.u8(at) & 15) << 2;
     }
@@ -61,12 +64,12 @@ public final class Ipv4Header {
         return memory.u16(at + IDENTIFICATION);
     }
 
-    /** Flags and offset, for the masks above. */
+    /** Returns the 16-bit field that holds the flags and the fragment offset. */
     public static int fragment(Memory memory, int at) {
         return memory.u16(at + FRAGMENT);
     }
 
-    /** Whether it is a part of a packet: the first, the last or one in between. */
+    /** Returns whether the packet is a fragment, whether first, last or in between. */
     public static boolean isFragment(Memory memory, int at) {
         return (fragment(memory, at) & (MORE_FRAGMENTS | OFFSET_MASK)) != 0;
     }
@@ -87,21 +90,24 @@ public final class Ipv4Header {
         return memory.i32(at + DESTINATION);
     }
 
-    /** The option byte at {@code offset} from the header's start; {@link #headerLength} bounds it. */
+    /**
+     * Returns the option byte at {@code offset} from the start of the header. The offset must be less than
+     * {@link #headerLength}.
+     */
     public static int optionByte(Memory memory, int at, int offset) {
         return memory.u8(at + offset);
     }
 
     public static boolean isChecksumRight(Memory memory, int at, int headerLength) {
-        // Nearly all headers are without options, and a sum whose length the compiler knows has no branches: 2 ns of
-        // IpCheckBenchmark's 18.
+        // Almost all headers have no options, and a constant length lets the JIT remove the branches: 2 ns of the 18 ns
+        // in IpCheckBenchmark.
         long sum = headerLength == LENGTH
                 ? InternetChecksum.sum(memory, at, LENGTH)
                 : InternetChecksum.sum(memory, at, headerLength);
         return InternetChecksum.isRight(sum);
     }
 
-    /** Writes a header of 20 bytes with a right checksum; identification 0, which "don't fragment" allows (RFC 6864). */
+    /** Writes a 20-byte header with a valid checksum, DF set and identification 0, which DF permits (RFC 6864). */
     public static void write(
             Memory memory, int at, int totalLength, int ttl, int protocol, int source, int destination) {
         memory.i32(at, 0x4500_0000 | totalLength);
@@ -113,9 +119,10 @@ public final class Ipv4Header {
     }
 
     /**
-     * Partial sum of what the segments of one super-packet share: all but length, identification and checksum.
+     * Returns the partial sum of the fields that all segments of a GSO packet share: everything except length,
+     * identification and checksum.
      *
-     * @param headerLength bytes, with options
+     * @param headerLength the header length in bytes, including options
      */
     public static long sumOfShared(Memory memory, int at, int headerLength) {
         return InternetChecksum.sum(memory, at, headerLength)
@@ -125,9 +132,9 @@ public final class Ipv4Header {
     }
 
     /**
-     * Sets what a segment has of its own, and the checksum.
+     * Sets a segment's length, identification and checksum.
      *
-     * @param sumOfShared of {@link #sumOfShared}
+     * @param sumOfShared the result of {@link #sumOfShared}
      */
     public static void setOwn(Memory memory, int at, int totalLength, int identification, long sumOfShared) {
         memory.u16(at + TOTAL_LENGTH, totalLength);
@@ -136,26 +143,26 @@ public final class Ipv4Header {
         memory.u16(at + CHECKSUM, InternetChecksum.finish(sum));
     }
 
-    /** Changes the length, and the checksum with it. */
+    /** Sets the total length and updates the checksum. */
     public static void setTotalLength(Memory memory, int at, int totalLength) {
         int checksum = memory.u16(at + CHECKSUM);
         memory.u16(at + CHECKSUM, InternetChecksum.update(checksum, totalLength(memory, at), totalLength));
         memory.u16(at + TOTAL_LENGTH, totalLength);
     }
 
-    /** Whether two headers without options are the same but for lengths, identifications and checksums. */
+    /** Returns whether two headers without options are equal except for length, identification and checksum. */
     public static boolean areAlike(Memory memory, int one, int other) {
         return memory.u16(one) == memory.u16(other)
                 && memory.i32(one + FRAGMENT) == memory.i32(other + FRAGMENT)
                 && memory.i64(one + SOURCE) == memory.i64(other + SOURCE);
     }
 
-    /** Changes the source address, and the checksum with it. */
+    /** Sets the source address and updates the header checksum. */
     public static void setSource(Memory memory, int at, int address) {
         setAddress(memory, at, SOURCE, address);
     }
 
-    /** Changes the destination address, and the checksum with it. */
+    /** Sets the destination address and updates the header checksum. */
     public static void setDestination(Memory memory, int at, int address) {
         setAddress(memory, at, DESTINATION, address);
     }
@@ -167,14 +174,14 @@ public final class Ipv4Header {
         memory.u16(at + CHECKSUM, InternetChecksum.update(checksum, before & 0xffff, address & 0xffff));
     }
 
-    /** Exchanges source and destination; the checksum stays right. */
+    /** Swaps the source and destination addresses, which does not affect the checksum. */
     public static void swapAddresses(Memory memory, int at) {
         int source = source(memory, at);
         memory.i32(at + SOURCE, destination(memory, at));
         memory.i32(at + DESTINATION, source);
     }
 
-    /** Changes the time to live, and the checksum with it. */
+    /** Sets the time to live and updates the checksum. */
     public static void setTtl(Memory memory, int at, int ttl) {
         int before = memory.u16(at + TTL);
         int after = ttl << 8 | (before & 0xff);

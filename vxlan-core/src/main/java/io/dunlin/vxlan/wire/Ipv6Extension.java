@@ -1,8 +1,8 @@
 package io.dunlin.vxlan.wire;
 
 /**
- * Extension headers between an IPv6 header and what it carries (RFC 8200 section 4): each names the type of the next in its first byte
- * and, but for fragments, its length beyond 8 bytes in units of 8 in its second.
+ * IPv6 extension headers (RFC 8200 section 4). The first byte of each is the type of the next header. Except in a
+ * fragment header, the second byte is the length in 8-byte units, not counting the first 8 bytes.
  */
 public final class Ipv6Extension {
     public static final int HOP_BY_HOP = 0;
@@ -10,7 +10,7 @@ public final class Ipv6Extension {
     public static final int FRAGMENT = 44;
     public static final int DESTINATION_OPTIONS = 60;
 
-    /** The smallest one. */
+    /** The minimum length of an extension header, in bytes. */
     public static final int LENGTH = 8;
 
     private static final int ROUTING_TYPE = 2;
@@ -19,7 +19,10 @@ public final class Ipv6Extension {
 
     private Ipv6Extension() {}
 
-    /** Whether {@code available} bytes hold the smallest header: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a minimum-size header. The accessors rely on this as their only
+     * bounds check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
@@ -35,7 +38,7 @@ public final class Ipv6Extension {
         return memory.u8(at);
     }
 
-    /** Bytes of the extension header of the given type. */
+    /** Returns the length in bytes of an extension header of the given type. */
     public static int headerLength(Memory memory, int at, int type) {
         return type == FRAGMENT ? LENGTH : LENGTH + (memory.u8(at + 1) << 3);
     }
@@ -44,12 +47,12 @@ public final class Ipv6Extension {
         return memory.u8(at + ROUTING_TYPE);
     }
 
-    /** Of a fragment header: its payload's offset in the whole, in bytes. */
+    /** Returns the offset from a fragment header, in bytes. */
     public static int fragmentOffset(Memory memory, int at) {
         return memory.u16(at + FRAGMENT_OFFSET) & ~7;
     }
 
-    /** Of a fragment header: whether more follow. */
+    /** Returns the "more fragments" flag of a fragment header. */
     public static boolean moreFragments(Memory memory, int at) {
         return (memory.u16(at + FRAGMENT_OFFSET) & 1) != 0;
     }
@@ -57,9 +60,9 @@ public final class Ipv6Extension {
     /**
      * Writes a fragment header.
      *
-     * @param next protocol of what was cut
-     * @param offset in bytes, a multiple of eight
-     * @param identification what the fragments of one packet have in common
+     * @param next the protocol of the fragmented payload
+     * @param offset the fragment offset in bytes, a multiple of eight
+     * @param identification the value shared by all fragments of the packet
      */
     public static void writeFragment(Memory memory, int at, int next, int offset, boolean hasMore, int identification) {
         memory.u8(at, next);
@@ -68,7 +71,7 @@ public final class Ipv6Extension {
         memory.i32(at + IDENTIFICATION, identification);
     }
 
-    /** Of a fragment header: what the fragments of one packet have in common. */
+    /** Returns the identification from a fragment header, which all fragments of a packet share. */
     public static int identification(Memory memory, int at) {
         return memory.i32(at + IDENTIFICATION);
     }

@@ -27,7 +27,9 @@ public final class Ipv6Header {
 
     private Ipv6Header() {}
 
-    /** Whether {@code available} bytes hold a header: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a header. The accessors rely on this as their only bounds check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
@@ -82,7 +84,7 @@ public final class Ipv6Header {
         memory.u16(at + PAYLOAD_LENGTH, bytes);
     }
 
-    /** Whether two headers are the same but for their payload lengths. */
+    /** Returns whether two headers are equal except for their payload lengths. */
     public static boolean areAlike(Memory memory, int one, int other) {
         return memory.i32(one) == memory.i32(other)
                 && memory.u16(one + NEXT_HEADER) == memory.u16(other + NEXT_HEADER)
@@ -99,7 +101,7 @@ public final class Ipv6Header {
         memory.i64(at + DESTINATION + 8, low);
     }
 
-    /** Exchanges source and destination. */
+    /** Swaps the source and destination addresses. */
     public static void swapAddresses(Memory memory, int at) {
         long high = sourceHigh(memory, at);
         long low = sourceLow(memory, at);

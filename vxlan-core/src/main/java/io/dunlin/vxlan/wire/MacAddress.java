@@ -3,14 +3,14 @@ package io.dunlin.vxlan.wire;
 import java.util.HexFormat;
 
 /**
- * A 48-bit Ethernet address. On the data path its bits travel alone, as a long.
+ * A 48-bit Ethernet address. The data path passes the bits directly as a long.
  *
- * @param bits the six bytes, the first one highest; the upper 16 bits are 0
+ * @param bits the six bytes in big-endian order; the high 16 bits are 0
  */
 public record MacAddress(long bits) {
     public static final MacAddress BROADCAST = new MacAddress(0xffff_ffff_ffffL);
 
-    /** Bit of the first byte that says multicast (IEEE 802-2014 section 8.2.2). */
+    /** The multicast bit in the first byte (IEEE 802-2014 section 8.2.2). */
     private static final long GROUP = 0x0100_0000_0000L;
 
     private static final long OVERLAY_PREFIX = 0x0242_0000_0000L;
@@ -22,17 +22,18 @@ public record MacAddress(long bits) {
     }
 
     /**
-     * The MAC of an endpoint unless its node announced another: 02:42 and the four bytes of its IPv4 address, or the last four of its
-     * IPv6 address. Locally administered (0x02), and what the users of container networks know.
+     * Returns an endpoint's default MAC address: 02:42 followed by the last four bytes of its IP address. The address
+     * is locally administered (0x02), and follows the convention of container networks. A node may announce a different
+     * address for an endpoint.
      */
     public static long ofEndpoint(long addressLow) {
         return OVERLAY_PREFIX | (addressLow & 0xffff_ffffL);
     }
 
     /**
-     * Reads six bytes in hexadecimal with colons, like {@code 02:42:0a:00:00:02}.
+     * Parses six colon-separated hexadecimal bytes, such as {@code 02:42:0a:00:00:02}.
      *
-     * @throws IllegalArgumentException naming what was given
+     * @throws IllegalArgumentException if the text is not a MAC address
      */
     public static MacAddress parse(String text) {
         if (!text.matches("[0-9a-fA-F]{2}(:[0-9a-fA-F]{2}){5}")) {

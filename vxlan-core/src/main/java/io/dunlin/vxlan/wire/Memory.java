@@ -6,23 +6,23 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Memory that packets lie in, or that system calls work on: integers in network byte order (big-endian) or the host's, at any alignment,
- * and blocks of bytes. The one place that says how header fields are read and written.
+ * A region of memory for packets or system call arguments. It provides unaligned access to integers in network byte
+ * order (big-endian) or host byte order, and bulk copies. All header fields are read and written through this class.
  *
- * <p>Two views of the same bytes. Fields are reached through a buffer: through a segment each costs the compiler two and a half times as
- * much, and a node's first seconds are the compiler's (docs/adr/0013). What goes over many bytes uses the segment: only such loops become
- * vector instructions (docs/adr/0011).
+ * <p>The class keeps two views of the same bytes. Fields are accessed through a byte buffer, because segment accesses
+ * take 2.5 times as long to JIT-compile, and compilation dominates a node's first seconds (docs/adr/0013). Bulk
+ * operations use the segment, because only those loops are vectorized (docs/adr/0011).
  *
- * <p>Offsets are in bytes from its start; all methods throw {@link IndexOutOfBoundsException} beyond its ends. As safe for threads as the
- * bytes themselves: not at all.
+ * <p>Offsets are in bytes from the start of the region. All methods throw {@link IndexOutOfBoundsException} for
+ * accesses outside it. Not thread-safe.
  */
 public final class Memory {
     private static final int CACHE_LINE = 64;
     private static final boolean IS_NETWORK_ORDER = ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN;
 
     private final MemorySegment segment;
-    // One buffer, in the host's order, and the bytes turned round here: a second one would be as much again to look at
-    // for each access.
+    // A single buffer in host order, with explicit byte swaps: a second buffer would double the state to load for
+    // accesses.
     private final ByteBuffer buffer;
 
     private Memory(MemorySegment segment, ByteBuffer buffer) {
@@ -31,30 +31,31 @@ public final class Memory {
     }
 
     /**
-     * Zeros outside the heap that begin with a cache line. No arena, whose liveness each access would have to check: they are given back
-     * when nothing refers to this object any more. Whoever hands {@link #address} to native code holds on to it meanwhile.
+     * Allocates zeroed, cache-line-aligned, off-heap memory. It is freed when this object becomes unreachable, which
+     * avoids an arena liveness check on every access. A caller that passes {@link #address} to native code must keep
+     * this object reachable for the duration of the call.
      */
     public static Memory allocate(int bytes) {
-        // alignedSlice moves both ends
+        // alignedSlice trims both ends
         ByteBuffer buffer = ByteBuffer.allocateDirect(bytes + 2 * CACHE_LINE)
                 .alignedSlice(CACHE_LINE)
                 .slice(0, bytes);
         return new Memory(MemorySegment.ofBuffer(buffer), buffer);
     }
 
-    /** A copy of {@code content} outside the heap, until {@code arena} is closed. */
+    /** Returns an off-heap copy of {@code content} that is valid until {@code arena} is closed. */
     public static Memory copyOf(Arena arena, byte[] content) {
         Memory memory = of(arena.allocate(content.length, CACHE_LINE));
         memory.put(0, content);
         return memory;
     }
 
-    /** On the heap, where native code cannot reach it. */
+    /** Wraps a heap array. The result cannot be passed to native code. */
     public static Memory of(byte[] bytes) {
         return of(MemorySegment.ofArray(bytes));
     }
 
-    /** The bytes of {@code segment}, 2^31 - 1 at most, for as long as it is there. */
+    /** Wraps a segment of at most 2^31 - 1 bytes. The result is valid as long as the segment is. */
     public static Memory of(MemorySegment segment) {
         return new Memory(segment, segment.asByteBuffer());
     }
@@ -63,12 +64,12 @@ public final class Memory {
         return segment;
     }
 
-    /** Where it begins, for the kernel and other native code. */
+    /** Returns the start address, for system calls and other native code. */
     public long address() {
         return segment.address();
     }
 
-    /** Its bytes. */
+    /** Returns the size in bytes. */
     public int size() {
         return buffer.capacity();
     }
@@ -114,7 +115,7 @@ public final class Memory {
         buffer.putLong(at, IS_NETWORK_ORDER ? value : Long.reverseBytes(value));
     }
 
-    /** As {@link #u16(int)}, in the host's byte order. */
+    /** Reads an unsigned 16-bit value like {@link #u16(int)}, but in host byte order. */
     public int hostU16(int at) {
         return buffer.getShort(at) & 0xffff;
     }
@@ -139,9 +140,11 @@ public final class Memory {
         buffer.putLong(at, value);
     }
 
-    /** Whether {@code bytes} bytes at two places are the same; for headers, so a few dozen at most. */
+    /**
+     * Returns whether two ranges of {@code bytes} bytes are equal. Intended for headers of at most a few dozen bytes.
+     */
     public boolean areEqual(int one, int other, int bytes) {
-        // No early return: the compiler would bet that a word never differs which has not so far.
+        // No early return: the JIT would speculate that a word which has never differed never will.
         long differences = 0;
         int i = 0;
         for (; i < bytes - 7; i += 8) {
@@ -157,44 +160,44 @@ public final class Memory {
         return differences == 0;
     }
 
-    /** Copies bytes to another place, which may overlap with the first. */
+    /** Copies bytes within this memory. The ranges may overlap. */
     public void copy(int from, int to, int bytes) {
         buffer.put(to, buffer, from, bytes);
     }
 
-    /** Copies bytes to other memory. */
+    /** Copies bytes to another region. */
     public void copyTo(Memory target, int from, int to, int bytes) {
         MemorySegment.copy(segment, from, target.segment, to, bytes);
     }
 
-    /** Copies the first {@code bytes} that remain in a buffer to {@code at}; its position stays. */
+    /** Copies {@code bytes} bytes from the buffer's position to offset {@code at}. The position is not changed. */
     public void put(int at, ByteBuffer source, int bytes) {
         buffer.put(at, source, source.position(), bytes);
     }
 
-    /** Copies a whole array to {@code at}. */
+    /** Copies a whole array to offset {@code at}. */
     public void put(int at, byte[] source) {
         buffer.put(at, source);
     }
 
-    /** Copies {@code bytes} of an array, from its {@code from}-th on, to {@code at}. */
+    /** Copies {@code bytes} bytes of an array, starting at index {@code from}, to offset {@code at}. */
     public void put(int at, byte[] source, int from, int bytes) {
         buffer.put(at, source, from, bytes);
     }
 
-    /** A copy of all of it. */
+    /** Returns a copy of the whole region. */
     public byte[] toArray() {
         return toArray(0, size());
     }
 
-    /** A copy of {@code bytes} bytes from {@code at} on. */
+    /** Returns a copy of the {@code bytes} bytes at offset {@code at}. */
     public byte[] toArray(int at, int bytes) {
         var array = new byte[bytes];
         get(at, array, 0, bytes);
         return array;
     }
 
-    /** Copies {@code bytes} bytes from {@code at} on into an array, from its {@code to}-th on. */
+    /** Copies the {@code bytes} bytes at offset {@code at} into an array, starting at index {@code to}. */
     public void get(int at, byte[] target, int to, int bytes) {
         buffer.get(at, target, to, bytes);
     }

@@ -16,9 +16,9 @@ package io.dunlin.vxlan.wire;
 public final class NeighbourMessage {
     public static final int TARGET = 8;
     public static final int OPTIONS = 24;
-    /** Without options. */
+    /** The message length without options, in bytes. */
     public static final int LENGTH = 24;
-    /** With one link-layer address option. */
+    /** The message length with one link-layer address option, in bytes. */
     public static final int LENGTH_WITH_MAC = 32;
 
     public static final int FLAG_SOLICITED = 0x4000_0000;
@@ -29,7 +29,10 @@ public final class NeighbourMessage {
 
     private NeighbourMessage() {}
 
-    /** Whether {@code available} bytes hold a message without options: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a message without options. The accessors rely on this as their
+     * only bounds check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
@@ -42,7 +45,10 @@ public final class NeighbourMessage {
         return memory.i64(at + TARGET + 8);
     }
 
-    /** Whether the options, which fill the message up to {@code bytes}, have lengths that add up (RFC 4861 section 7.1.1). */
+    /**
+     * Returns whether the option lengths are nonzero and exactly fill a message of {@code bytes} bytes (RFC 4861
+     * section 7.1.1).
+     */
     public static boolean areOptionsRight(Memory memory, int at, int bytes) {
         int offset = OPTIONS;
         while (offset < bytes) {
@@ -58,7 +64,10 @@ public final class NeighbourMessage {
         return offset == bytes;
     }
 
-    /** Whether an option of the type is among the options, which {@link #areOptionsRight} found right. */
+    /**
+     * Returns whether the message has an option of the given type. The options must have passed
+     * {@link #areOptionsRight}.
+     */
     public static boolean hasOption(Memory memory, int at, int bytes, int type) {
         for (int offset = OPTIONS; offset < bytes; offset += memory.u8(at + offset + 1) << 3) {
             if (memory.u8(at + offset) == type) {
@@ -68,7 +77,7 @@ public final class NeighbourMessage {
         return false;
     }
 
-    /** Writes an advertisement of {@link #LENGTH_WITH_MAC} bytes; checksum 0. */
+    /** Writes an advertisement of {@link #LENGTH_WITH_MAC} bytes with a checksum of 0. */
     public static void writeAdvertisement(Memory memory, int at, int flags, long targetHigh, long targetLow, long mac) {
         IcmpHeader.write(memory, at, IcmpHeader.V6_NEIGHBOUR_ADVERTISEMENT, 0, flags);
         memory.i64(at + TARGET, targetHigh);

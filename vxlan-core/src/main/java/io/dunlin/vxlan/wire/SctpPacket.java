@@ -21,11 +21,11 @@ import java.util.zip.CRC32C;
  * |                          Chunk Value …                        |
  * }</pre>
  *
- * <p>The checksum covers no IP addresses, so a packet can be sent on between others. But the first chunk of each side, INIT and INIT ACK, lists addresses that it has beside the one it sends
- * from. {@link #lead} takes these out.
+ * <p>The checksum covers no IP addresses, so a packet can be relayed between other addresses. However, each side's first chunk (INIT or INIT ACK) lists its additional addresses, apart
+ * from the source address. {@link #lead} removes them.
  */
 public final class SctpPacket {
-    /** Of the common header and the beginning of a chunk, which each packet has. */
+    /** The minimum packet length in bytes: the common header and one chunk header. */
     public static final int LENGTH = 16;
 
     private static final int SOURCE_PORT = 0;
@@ -33,27 +33,27 @@ public final class SctpPacket {
     private static final int CHECKSUM = 8;
     private static final int CHUNK = 12;
 
-    // types of chunks
+    // Chunk types
     private static final int INIT = 1;
     private static final int INIT_ACK = 2;
     private static final int ABORT = 6;
     private static final int ERROR = 9;
     private static final int SHUTDOWN_COMPLETE = 14;
 
-    /** Of INIT and INIT ACK: where their parameters begin, counted from the chunk. */
+    /** The offset of the parameters within an INIT or INIT ACK chunk. */
     private static final int PARAMETERS = 20;
 
-    // types of parameters
+    // Parameter types
     private static final int IPV4_ADDRESS = 5;
     private static final int IPV6_ADDRESS = 6;
     private static final int HOST_NAME = 11;
     private static final int SUPPORTED_ADDRESS_TYPES = 12;
     private static final int SUPPORTED_EXTENSIONS = 0x8008;
 
-    /** What no receiver looks into (RFC 4820). */
+    /** The padding parameter, which receivers ignore (RFC 4820). */
     private static final int PADDING = 0x8005;
 
-    // extensions that change addresses later (RFC 5061), and what stands in their place: a type that all support
+    // The address reconfiguration chunk types (RFC 5061), and the universally supported type that replaces them
     private static final byte ASCONF = (byte) 0xc1;
     private static final byte ASCONF_ACK = (byte) 0x80;
     private static final byte DATA = 0;
@@ -61,16 +61,18 @@ public final class SctpPacket {
     private SctpPacket() {}
 
     /**
-     * Whether this is a packet, and undamaged: the only proof of bounds for the other methods.
+     * Returns whether the bytes are an SCTP packet with a valid checksum. The other methods rely on this as their only
+     * bounds check.
      *
-     * @param packet in network byte order, as for all methods here: its remaining bytes, which stay
+     * @param packet a buffer in network byte order whose remaining bytes are the packet, as for all methods of this
+     *     class; its position is not changed
      */
     public static boolean isRight(ByteBuffer packet) {
         return packet.remaining() >= LENGTH
                 && checksum(packet) == Integer.reverseBytes(packet.getInt(packet.position() + CHECKSUM));
     }
 
-    /** The checksum that the packet should have: the field itself counts as zeros. */
+    /** Computes the packet's checksum, treating the checksum field as zero. */
     private static int checksum(ByteBuffer packet) {
         int at = packet.position();
         int end = packet.limit();
@@ -93,25 +95,29 @@ public final class SctpPacket {
         return Short.toUnsignedInt(packet.getShort(packet.position() + DESTINATION_PORT));
     }
 
-    /** Whether a packet that begins with a chunk of this type shows no association: whoever answers anybody sends these. */
+    /**
+     * Returns whether a packet starting with this chunk type is no evidence of an association, because an endpoint
+     * sends it in reply to any sender.
+     */
     public static boolean isOfNone(int chunkType) {
         return chunkType == INIT_ACK || chunkType == ABORT || chunkType == ERROR || chunkType == SHUTDOWN_COMPLETE;
     }
 
-    /** The first chunk's type. */
+    /** Returns the type of the first chunk. */
     public static int chunkType(ByteBuffer packet) {
         return Byte.toUnsignedInt(packet.get(packet.position() + CHUNK));
     }
 
-    /** The same, in memory where the packet begins at {@code at}. */
+    /** Returns the type of the first chunk of the packet at offset {@code at}. */
     public static int chunkType(Memory memory, int at) {
         return memory.u8(at + CHUNK);
     }
 
     /**
-     * Makes a packet one between other ports, whose receiver knows no address of the sender but the one it comes from.
+     * Rewrites a packet for relaying: sets its ports, and removes the sender's additional addresses so that the
+     * receiver knows only the packet's source address.
      *
-     * @param packet {@linkplain #isRight right}, and is again
+     * @param packet a {@linkplain #isRight valid} packet, whose checksum is updated
      */
     public static void lead(ByteBuffer packet, int sourcePort, int destinationPort) {
         int at = packet.position();
@@ -119,7 +125,7 @@ public final class SctpPacket {
         packet.putShort(at + SOURCE_PORT, (short) sourcePort);
         packet.putShort(at + DESTINATION_PORT, (short) destinationPort);
         int type = chunkType(packet);
-        if (type == INIT || type == INIT_ACK) { // always alone in their packet
+        if (type == INIT || type == INIT_ACK) { // these chunks are never bundled with others
             isChanged |= hideAddresses(packet, at + CHUNK);
         }
         if (isChanged) {
@@ -127,7 +133,9 @@ public final class SctpPacket {
         }
     }
 
-    /** Nothing moves: what is hidden becomes padding. */
+    /**
+     * Overwrites address parameters with padding, so that no other data has to move. Returns whether anything changed.
+     */
     private static boolean hideAddresses(ByteBuffer packet, int chunk) {
         boolean isChanged = false;
         int end = Math.min(packet.limit(), chunk + Short.toUnsignedInt(packet.getShort(chunk + 2)));
@@ -136,7 +144,7 @@ public final class SctpPacket {
             int type = Short.toUnsignedInt(packet.getShort(at));
             int length = Short.toUnsignedInt(packet.getShort(at + 2));
             if (length < 4 || at + length > end) {
-                return isChanged; // the receiver refuses it
+                return isChanged; // malformed: the receiver will reject it
             }
             switch (type) {
                 case IPV4_ADDRESS, IPV6_ADDRESS, HOST_NAME, SUPPORTED_ADDRESS_TYPES -> {
@@ -148,7 +156,7 @@ public final class SctpPacket {
                 }
                 case SUPPORTED_EXTENSIONS -> isChanged |= hideExtensions(packet, at + 4, at + length);
                 default -> {
-                    // says nothing about addresses
+                    // unrelated to addresses
                 }
             }
             at += length + 3 & -4;

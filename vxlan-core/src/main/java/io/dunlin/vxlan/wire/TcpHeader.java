@@ -31,7 +31,7 @@ public final class TcpHeader {
     public static final int FLAGS = 13;
     public static final int CHECKSUM = 16;
     public static final int URGENT_POINTER = 18;
-    /** Without options. */
+    /** The header length without options, in bytes. */
     public static final int LENGTH = 20;
 
     public static final int FLAG_FIN = 0x01;
@@ -39,29 +39,35 @@ public final class TcpHeader {
     public static final int FLAG_RST = 0x04;
     public static final int FLAG_PSH = 0x08;
     public static final int FLAG_ACK = 0x10;
-    /** Explicit congestion notification: echo (RFC 3168). */
+    /** The ECN-Echo flag (RFC 3168). */
     public static final int FLAG_ECE = 0x40;
-    /** Explicit congestion notification: window reduced (RFC 3168). */
+    /** The Congestion Window Reduced flag (RFC 3168). */
     public static final int FLAG_CWR = 0x80;
 
-    /** Of the 64 bits at {@link #ACKNOWLEDGMENT}, which end with length, flags and window, those that only the last segment may have. */
+    /**
+     * The flags that only the last segment may carry, as a mask for the 64 bits at {@link #ACKNOWLEDGMENT} (which end
+     * with the data offset, flags and window).
+     */
     private static final long LAST_ONLY = (FLAG_FIN | FLAG_PSH) << 16;
 
-    /** Kind of the option "end of list". */
+    /** The "end of option list" option kind. */
     public static final int OPTION_END = 0;
-    /** Kind of the option "no operation", one byte without a length. */
+    /** The "no operation" option kind, which is a single byte without a length. */
     public static final int OPTION_NOP = 1;
-    /** Kind of the option "maximum segment size"; 4 bytes (RFC 9293 section 3.7.1). */
+    /** The "maximum segment size" option kind. The option is 4 bytes long (RFC 9293 section 3.7.1). */
     public static final int OPTION_MSS = 2;
 
     private TcpHeader() {}
 
-    /** Whether {@code available} bytes hold a header without options: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a header without options. The accessors rely on this as their
+     * only bounds check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
 
-    /** Bytes of the header with its options: 0 to 60, legal from 20 on. */
+    /** Returns the header length in bytes, including options: 0 to 60, of which values below 20 are invalid. */
     public static int headerLength(Memory memory, int at) {
         return memory.u8(at + DATA_OFFSET) >>> 4 << 2;
     }
@@ -83,9 +89,10 @@ public final class TcpHeader {
     }
 
     /**
-     * Partial sum of what the segments of one super-packet share: all but sequence number, flags and checksum.
+     * Returns the partial sum of the fields that all segments of a GSO packet share: everything except sequence number,
+     * flags and checksum.
      *
-     * @param headerLength bytes, with options
+     * @param headerLength the header length in bytes, including options
      */
     public static long sumOfShared(Memory memory, int at, int headerLength) {
         int sequence = sequence(memory, at);
@@ -97,9 +104,9 @@ public final class TcpHeader {
     }
 
     /**
-     * Sets what a segment has of its own, and the checksum.
+     * Sets a segment's sequence number, flags and checksum.
      *
-     * @param sum of the pseudo-header, the payload and {@link #sumOfShared}
+     * @param sum the combined partial sums of the pseudo-header, the payload and {@link #sumOfShared}
      */
     public static void setOwn(Memory memory, int at, int sequence, int flags, long sum) {
         memory.i32(at + SEQUENCE, sequence);
@@ -111,7 +118,7 @@ public final class TcpHeader {
         memory.u16(at + CHECKSUM, InternetChecksum.finish(all));
     }
 
-    /** Writes a header of 20 bytes, with a window and a checksum of 0. */
+    /** Writes a 20-byte header whose window and checksum are 0. */
     public static void write(
             Memory memory, int at, int sourcePort, int destinationPort, int sequence, int acknowledgment, int flags) {
         memory.u16(at + SOURCE_PORT, sourcePort);
@@ -122,7 +129,7 @@ public final class TcpHeader {
         memory.i32(at + CHECKSUM, 0);
     }
 
-    /** The checksum field, 0 to 0xffff. */
+    /** Returns the checksum field, 0 to 0xffff. */
     public static int checksum(Memory memory, int at) {
         return memory.u16(at + CHECKSUM);
     }
@@ -133,8 +140,8 @@ public final class TcpHeader {
     }
 
     /**
-     * Whether two headers of {@code headerLength} bytes are the same but for sequence numbers, checksums and the flags PSH and FIN: so are
-     * those of segments of one super-packet.
+     * Returns whether two headers of {@code headerLength} bytes are equal except for sequence number, checksum, PSH and
+     * FIN, as is true of the segments of one GSO packet.
      */
     public static boolean areAlike(Memory memory, int one, int other, int headerLength) {
         long differences = memory.i64(one + ACKNOWLEDGMENT) ^ memory.i64(other + ACKNOWLEDGMENT);
@@ -144,27 +151,30 @@ public final class TcpHeader {
                 && memory.areEqual(one + LENGTH, other + LENGTH, headerLength - LENGTH);
     }
 
-    /** The option byte at {@code offset} from the header's start; {@link #headerLength} bounds it. */
+    /**
+     * Returns the option byte at {@code offset} from the start of the header. The offset must be less than
+     * {@link #headerLength}.
+     */
     public static int optionByte(Memory memory, int at, int offset) {
         return memory.u8(at + offset);
     }
 
-    /** The two option bytes at {@code offset}, as a number. */
+    /** Returns the 16-bit option value at {@code offset}. */
     public static int optionWord(Memory memory, int at, int offset) {
         return memory.u16(at + offset);
     }
 
     /**
-     * Changes two option bytes, and the checksum with them (RFC 1624).
+     * Sets a 16-bit option value and updates the checksum (RFC 1624).
      *
-     * @param offset from the header's start; odd where options before it have an odd length
+     * @param offset the offset from the start of the header, which is odd if the preceding options have an odd length
      */
     public static void setOptionWord(Memory memory, int at, int offset, int value) {
         int before = memory.u16(at + offset);
         memory.u16(at + offset, value);
         int checksum = memory.u16(at + CHECKSUM);
-        // The checksum's words start at even offsets; at an odd one the two bytes lie in two words, each in the other
-        // half.
+        // Checksum words start at even offsets. At an odd offset the two bytes belong to different words, so they count
+        // as swapped.
         boolean odd = (offset & 1) != 0;
         memory.u16(
                 at + CHECKSUM,

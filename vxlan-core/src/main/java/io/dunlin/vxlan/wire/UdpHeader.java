@@ -22,7 +22,9 @@ public final class UdpHeader {
 
     private UdpHeader() {}
 
-    /** Whether {@code available} bytes hold a header: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a header. The accessors rely on this as their only bounds check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
@@ -31,7 +33,7 @@ public final class UdpHeader {
         return memory.u16(at + SOURCE_PORT);
     }
 
-    /** At the same place in TCP's header, as is the other one. */
+    /** Sets the source port. The port accessors also work for TCP, whose ports have the same offsets. */
     public static void setSourcePort(Memory memory, int at, int port) {
         memory.u16(at + SOURCE_PORT, port);
     }
@@ -44,17 +46,17 @@ public final class UdpHeader {
         return memory.u16(at + DESTINATION_PORT);
     }
 
-    /** Both ports as one number: what tells the flows of two hosts apart; at the same place in TCP's header. */
+    /** Returns both ports as one integer, which distinguishes the flows between two hosts. Also works for TCP. */
     public static int ports(Memory memory, int at) {
         return memory.i32(at);
     }
 
-    /** Partial sum of the ports. */
+    /** Returns the partial checksum of the two ports. */
     public static long sumOfPorts(Memory memory, int at) {
         return InternetChecksum.sum(memory, at, DATAGRAM_LENGTH);
     }
 
-    /** Bytes of header and payload. */
+    /** Returns the length of the header and payload, in bytes. */
     public static int datagramLength(Memory memory, int at) {
         return memory.u16(at + DATAGRAM_LENGTH);
     }
@@ -63,12 +65,15 @@ public final class UdpHeader {
         memory.u16(at + DATAGRAM_LENGTH, bytes);
     }
 
-    /** The checksum field; 0 stands for none (RFC 768). */
+    /** Returns the checksum field, where 0 means no checksum (RFC 768). */
     public static int checksum(Memory memory, int at) {
         return memory.u16(at + CHECKSUM);
     }
 
-    /** Writes all 8 bytes, without a checksum: of what is authenticated otherwise, or goes through a tunnel (RFC 6935, for IPv6). */
+    /**
+     * Writes a header without a checksum, for datagrams that are otherwise authenticated or are tunneled (RFC 6935 for
+     * IPv6).
+     */
     public static void writeUnsummed(Memory memory, int at, int sourcePort, int destinationPort, int length) {
         memory.u16(at + SOURCE_PORT, sourcePort);
         memory.u16(at + DESTINATION_PORT, destinationPort);

@@ -14,7 +14,7 @@ package io.dunlin.vxlan.wire;
  * }</pre>
  */
 public final class VxlanHeader {
-    /** The UDP port that datagrams go to (RFC 7348 section 8.2). */
+    /** The default UDP destination port (RFC 7348 section 8.2). */
     public static final int PORT = 4789;
 
     public static final int FLAGS = 0;
@@ -26,7 +26,9 @@ public final class VxlanHeader {
 
     private VxlanHeader() {}
 
-    /** Whether {@code available} bytes hold a header: the only proof of bounds for the accessors. */
+    /**
+     * Returns whether {@code available} bytes can hold a header. The accessors rely on this as their only bounds check.
+     */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
     }
@@ -35,17 +37,17 @@ public final class VxlanHeader {
         return memory.u8(at + FLAGS);
     }
 
-    /** The network identifier, 0 to 16,777,215. */
+    /** Returns the network identifier, 0 to 16,777,215. */
     public static int vni(Memory memory, int at) {
         return memory.i32(at + VNI) >>> 8;
     }
 
-    /** Whether two headers are the same, reserved fields included. */
+    /** Returns whether two headers are identical, including the reserved fields. */
     public static boolean areEqual(Memory memory, int one, int other) {
         return memory.i64(one) == memory.i64(other);
     }
 
-    /** Writes all eight bytes, the reserved ones as 0. */
+    /** Writes a header, with the reserved fields set to 0. */
     public static void write(Memory memory, int at, int vni) {
         memory.i32(at + FLAGS, FLAG_VNI << 24);
         memory.i32(at + VNI, vni << 8);

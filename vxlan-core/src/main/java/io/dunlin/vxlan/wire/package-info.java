@@ -1,7 +1,7 @@
 /**
- * Wire formats, bit by bit. Two levels: {@code XxxHeader} holds static accessors over (memory, offset) without judgement, whose bounds
- * are proven by the caller's length check alone; where legal values are fewer than bit patterns stands a record for the legal value.
- * Nothing here depends on anything else of the project.
+ * Wire formats, at two levels. The {@code XxxHeader} classes are static accessors over (memory, offset) that do not
+ * validate, and rely on the caller's length check for bounds. Records represent values for which not every bit pattern
+ * is valid. This package depends on no other part of the project.
  */
 @NullMarked
 package io.dunlin.vxlan.wire;

@@ -165,11 +165,12 @@ class MemoryDeviceTest {
     void refusesWhatIsNoPacketAndKeepsWhatDoesNotFitTheBuffer() {
         assertThatThrownBy(() -> device.write(ByteBuffer.allocate(65_536)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("packet of 65536 bytes: allowed are up to 65535");
+                .hasMessage("packet of 65536 bytes: expected at most 65535");
         send(packet(1450, 5));
         assertThatThrownBy(() -> device.read(ByteBuffer.allocate(100)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("device \"web\": packet of 1450 bytes, room for 100: a buffer of 1450 holds any");
+                .hasMessage(
+                        "device \"web\": packet of 1450 bytes does not fit in the remaining 100 bytes: use a buffer of 1450 bytes");
         var into = ByteBuffer.allocate(1460).position(10);
         assertThat(device.read(into)).isEqualTo(1450);
         assertThat(into.position()).isEqualTo(1460);

@@ -160,7 +160,8 @@ class NioUdpSocketTest {
             assertThatThrownBy(() -> NioUdpSocket.open(socket.localAddress()))
                     .isInstanceOf(IOException.class)
                     .hasMessageStartingWith("cannot receive on UDP 127.0.0.1 port " + port + ": ")
-                    .hasMessageEndingWith("is another node running, or is it not this host's address?");
+                    .hasMessageEndingWith(
+                            "check that the address belongs to this host and that no other node is running");
         }
     }
 

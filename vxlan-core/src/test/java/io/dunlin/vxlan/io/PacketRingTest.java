@@ -102,13 +102,14 @@ class PacketRingTest {
     void refusesSizesThatCannotBe() {
         assertThatThrownBy(() -> new PacketRing(100_000))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("a ring of 100000 bytes: must be a power of two and hold two packets");
+                .hasMessage(
+                        "invalid ring size of 100000 bytes: must be a power of two and hold two maximum-size packets");
         assertThatThrownBy(() -> new PacketRing(1 << 16)).isInstanceOf(IllegalArgumentException.class);
         try (var ring = new PacketRing(BYTES)) {
             var large = MemorySegment.ofArray(new byte[65_536]);
             assertThatThrownBy(() -> ring.offer(large, 0, 65_536))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("packet of 65536 bytes: allowed are up to 65535");
+                    .hasMessage("packet of 65536 bytes: expected at most 65535");
             assertThat(ring.isEmpty()).isTrue();
         }
     }

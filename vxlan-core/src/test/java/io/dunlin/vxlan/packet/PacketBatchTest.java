@@ -27,7 +27,7 @@ class PacketBatchTest {
     void refusesSlotsOutOfRange(int slots) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new PacketBatch(slots, 1500, 2000))
-                .withMessage("batch of " + slots + " slots: allowed are 1 to 1024");
+                .withMessage("batch of " + slots + " slots: expected 1 to 1024");
     }
 
     @ParameterizedTest
@@ -35,7 +35,7 @@ class PacketBatchTest {
     void refusesACapacityOutOfRange(int capacity) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new PacketBatch(SLOTS, ROOM, capacity))
-                .withMessage("batch of 3 slots for " + capacity + " packets: allowed are 131 to 16384");
+                .withMessage("batch of 3 slots for " + capacity + " packets: expected 131 to 16384");
     }
 
     @ParameterizedTest
@@ -43,7 +43,7 @@ class PacketBatchTest {
     void refusesARoomOutOfRange(int room) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new PacketBatch(1, room))
-                .withMessage("batch for packets of " + room + " bytes: allowed are 576 to 65535");
+                .withMessage("batch for packets of " + room + " bytes: expected 576 to 65535");
     }
 
     @Test
@@ -98,7 +98,7 @@ class PacketBatchTest {
             for (int bytes : new int[] {-1, ROOM + 1, Integer.MAX_VALUE, Integer.MIN_VALUE}) {
                 assertThatIllegalArgumentException()
                         .isThrownBy(() -> batch.append(bytes))
-                        .withMessage("packet of " + bytes + " bytes in a slot of 600");
+                        .withMessage("packet of " + bytes + " bytes exceeds the slot size of 600");
             }
             assertThat(batch.count()).isZero();
             batch.append(ROOM);
@@ -154,7 +154,7 @@ class PacketBatchTest {
                         new int[] {most + 1, Integer.MAX_VALUE, Integer.MAX_VALUE - 128, -1, Integer.MIN_VALUE}) {
                     assertThatIllegalArgumentException()
                             .isThrownBy(() -> batch.resize(index, bytes))
-                            .withMessage("no room for a packet of " + bytes + " bytes");
+                            .withMessage("not enough space for a packet of " + bytes + " bytes");
                 }
                 assertThat(batch.length(index)).isEqualTo(most);
                 batch.resize(index, 0);

@@ -112,7 +112,7 @@ class SuperPacketBatchTest {
             assertThat(bytes(batch, batch.start(1), 40)).isEqualTo(packet);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> batch.ensureHeadroom(1, 61))
-                    .withMessage("no room to move a packet by 11 bytes");
+                    .withMessage("not enough space to move a packet by 11 bytes");
             batch.ensureHeadroom(1, 60);
             batch.prepend(1, 60);
             assertThat(batch.start(1)).isEqualTo(start);
@@ -311,10 +311,10 @@ class SuperPacketBatchTest {
             batch.setSegmentSize(0, 10);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> batch.cut(0, 0, 40))
-                    .withMessage("cannot cut into 129 segments with heads of 40 bytes");
+                    .withMessage("cannot split into 129 segments with heads of 40 bytes");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> batch.cut(0, 1, 193))
-                    .withMessage("cannot cut into 128 segments with heads of 193 bytes");
+                    .withMessage("cannot split into 128 segments with heads of 193 bytes");
             assertThat(batch.isCut(0)).isFalse();
             batch.cut(0, 1, 192);
             assertThat(batch.head(0, 127) + 192L)

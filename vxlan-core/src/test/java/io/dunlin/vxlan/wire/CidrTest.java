@@ -108,11 +108,11 @@ class CidrTest {
 
     @ParameterizedTest
     @CsvSource({
-        "10.0.0.0/33, prefix length /33 of 10.0.0.0 is out of range: allowed are 0 to 32",
-        "fd00::/129, prefix length /129 of fd00:: is out of range: allowed are 0 to 128",
-        "10.20.3.7/16, 10.20.3.7/16 has bits set behind its prefix: did you mean 10.20.0.0/16?",
-        "0.0.0.1/0, 0.0.0.1/0 has bits set behind its prefix: did you mean 0.0.0.0/0?",
-        "fd00::1/64, fd00::1/64 has bits set behind its prefix: did you mean fd00::/64?",
+        "10.0.0.0/33, prefix length /33 of 10.0.0.0 is out of range: expected 0 to 32",
+        "fd00::/129, prefix length /129 of fd00:: is out of range: expected 0 to 128",
+        "10.20.3.7/16, 10.20.3.7/16 has host bits set: did you mean 10.20.0.0/16?",
+        "0.0.0.1/0, 0.0.0.1/0 has host bits set: did you mean 0.0.0.0/0?",
+        "fd00::1/64, fd00::1/64 has host bits set: did you mean fd00::/64?",
         "::/80, '::/80 ends among the IPv4-mapped addresses ::ffff:0:0/96, which stand for IPv4'",
         "::fffe:0:0/95, '::fffe:0:0/95 ends among the IPv4-mapped addresses ::ffff:0:0/96, which stand for IPv4'",
         "'10.1/16', 'not an IP address: \"10.1\" (like 10.0.0.2 or fd00::2)'",
@@ -123,8 +123,8 @@ class CidrTest {
 
     @ParameterizedTest
     @CsvSource({
-        "10.0.0.0, -1, prefix length /-1 of 10.0.0.0 is out of range: allowed are 0 to 32",
-        "::1, 2147483647, prefix length /2147483647 of ::1 is out of range: allowed are 0 to 128",
+        "10.0.0.0, -1, prefix length /-1 of 10.0.0.0 is out of range: expected 0 to 32",
+        "::1, 2147483647, prefix length /2147483647 of ::1 is out of range: expected 0 to 128",
     })
     void refusesAPrefixOutOfRangeWhenBuilt(String base, int prefix, String message) {
         assertThatIllegalArgumentException()

@@ -20,7 +20,7 @@ class VniTest {
     void refusesAllOthersAndSaysWhichAreAllowed(int value) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Vni(value))
-                .withMessage("VNI " + value + " is out of range: allowed are 1 to 16777215");
+                .withMessage("VNI " + value + " is out of range: expected 1 to 16777215");
     }
 
     @Test

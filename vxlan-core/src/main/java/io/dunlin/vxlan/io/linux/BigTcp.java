@@ -9,17 +9,21 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
 /**
- * Makes one packet beyond 64 KiB of TCP super-packets that follow each other, as Linux's own GRO does for "BIG TCP". The workload's kernel then acknowledges once, and wakes its reader once,
- * where it would for each of them (docs/adr/0035).
+ * Merges consecutive TCP GRO packets into one packet larger than 64 KiB, as Linux's GRO does for BIG TCP. The
+ * workload's kernel then sends one ACK and wakes the reader once, instead of once per GRO packet (docs/adr/0035).
  *
- * <p>Such a packet says 0 for its total length, which Linux takes for TCP super-packets over IPv4 since 6.3 ({@code iph_totlen} in its include/linux/ip.h). The batch stays as it is: the
- * headers are a copy. Belongs to one thread; allocates nothing.
+ * <p>The merged packet has a total length of 0, which Linux has accepted for TCP GSO packets over IPv4 since 6.3
+ * ({@code iph_totlen} in include/linux/ip.h). The headers are copied, so the batch is not modified. Not thread-safe.
+ * Does not allocate.
  */
 final class BigTcp {
-    /** Pieces of one packet: its headers, and the payload of each segment. */
+    /** The maximum number of iovecs per packet: one for the headers and one for each segment's payload. */
     static final int MOST_PIECES = 512;
 
-    /** The kernel holds a packet in 17 fragments of 32 KiB at best (MAX_SKB_FRAGS, tun_alloc_skb). */
+    /**
+     * The maximum payload size. The kernel stores a packet in at most 17 fragments of 32 KiB (MAX_SKB_FRAGS,
+     * tun_alloc_skb).
+     */
     private static final int MOST_BYTES = 480 << 10;
 
     private static final int LONGEST_ORDINARY = 65_535;
@@ -28,20 +32,21 @@ final class BigTcp {
 
     private final Memory head = Memory.allocate(PacketBatch.HEAD_ROOM);
 
-    /** The super-packets that {@link #gather} chose last. */
+    /** The indexes of the GRO packets selected by the last {@link #gather}. */
     private final int[] chosen = new int[MOST_PIECES / 2];
 
     private int count;
 
-    /** A bit for each super-packet that left with an earlier one, and whose own turn is still to come. */
+    /** A bit set of the GRO packets that were already sent as part of an earlier packet and must be skipped. */
     private final long[] sent = new long[PacketBatch.MAX_CAPACITY / Long.SIZE];
 
     /**
-     * Gathers the super-packet at {@code first} with the next ones of its flow. They overtake packets of other flows, and none of their own.
+     * Gathers the GRO packet at {@code first} and the following ones of its flow. They may overtake packets of other
+     * flows, but never of their own.
      *
-     * @param to the index behind the last packet for this device
-     * @param pieces gets what is to be written, from the virtio-net header on
-     * @return false if there is nothing to join
+     * @param to the index after the last packet for this device
+     * @param pieces receives the iovecs to write, starting with the virtio-net header
+     * @return false if there is nothing to merge
      */
     boolean gather(PacketBatch batch, int first, int to, IovecArray pieces) {
         if (!isJoinable(batch, first)) {
@@ -62,21 +67,21 @@ final class BigTcp {
         return true;
     }
 
-    /** Notes that the device has taken what was gathered. */
+    /** Records that the device accepted the gathered packets. */
     void sent() {
         for (int k = 1; k < count; k++) {
             sent[chosen[k] / Long.SIZE] |= 1L << chosen[k];
         }
     }
 
-    /** Whether a packet has left with an earlier one. To be asked once for each. */
+    /** Returns whether a packet was sent as part of an earlier one, and clears that mark. Call once per packet. */
     boolean hasSent(int index) {
         long bit = sent[index / Long.SIZE] & 1L << index;
         sent[index / Long.SIZE] ^= bit;
         return bit != 0;
     }
 
-    /** Returns the bytes of payload that it has chosen. */
+    /** Selects the packets to merge and returns their total payload size in bytes. */
     private int choose(PacketBatch batch, int first, int to, int headers) {
         int most = Math.min(MOST_BYTES, (MOST_PIECES - 1) * batch.segmentSize(first));
         int payload = payload(batch, first, headers);
@@ -98,7 +103,10 @@ final class BigTcp {
         return TcpHeader.flags(batch.memory(), batch.transport(i));
     }
 
-    /** What the node has joined has no IP options, right checksums, and segments of one size but for the last. */
+    /**
+     * Returns whether the packet is a coalesced TCP/IPv4 packet with DF set. Coalescing guarantees no IP options, valid
+     * checksums, and equal-sized segments except for the last.
+     */
     private static boolean isJoinable(PacketBatch batch, int i) {
         return batch.next(i) != PacketBatch.NO_PACKET
                 && batch.protocol(i) == IpProtocol.TCP
@@ -118,7 +126,7 @@ final class BigTcp {
         return Ipv4Header.totalLength(batch.memory(), batch.start(i)) - headers;
     }
 
-    /** @param before bytes of payload that have to lie between the two */
+    /** @param before the expected sequence number distance between the two packets, in bytes */
     private static boolean follows(PacketBatch batch, int first, int i, int headers, int before) {
         Memory memory = batch.memory();
         return !batch.isDropped(i)
@@ -137,7 +145,7 @@ final class BigTcp {
         VirtioNetHeader.writeGso(head, 0, VirtioNetHeader.GSO_TCPV4, headers, batch.segmentSize(first));
         Ipv4Header.setTotalLength(head, IP, 0);
 
-        // A kernel that cuts it again takes all 32 bits of the length out of this sum (tcp_gso_segment).
+        // If the kernel resegments the packet, it subtracts the full 32-bit length from this sum (tcp_gso_segment).
         int bytes = headers - Ipv4Header.LENGTH + payload;
         long sum = InternetChecksum.pseudoHeaderIpv4(head, IP, IpProtocol.TCP, bytes)
                 + InternetChecksum.word(bytes >>> 16);

@@ -8,9 +8,11 @@ import java.lang.foreign.StructLayout;
 import java.lang.foreign.ValueLayout;
 
 /**
- * Where a call leaves its {@code errno}. Whoever makes calls keeps one, so that no call allocates. Belongs to one thread at a time.
+ * Holds the {@code errno} captured by a native call. Each caller keeps an instance so that calls do not allocate. Not
+ * thread-safe.
  *
- * <p>The memory is the garbage collector's: a downcall would have to acquire and release a closeable arena around each call.
+ * <p>The memory is managed by the garbage collector, because a downcall would have to acquire and release a closeable
+ * arena on every call.
  */
 final class CallState {
     static final String ERRNO = "errno";
@@ -20,14 +22,15 @@ final class CallState {
 
     private final MemorySegment memory = Arena.ofAuto().allocate(LAYOUT);
 
-    /** To be passed as the first argument of a linked function. */
+    /** Returns the segment to pass as the first argument of a downcall handle. */
     MemorySegment memory() {
         return memory;
     }
 
     /**
-     * {@code result} of a call, which is at least -1, or the negative of its errno if it is -1. Without a branch: which way it goes
-     * depends on what the kernel does meanwhile, and a compiler that bets on the one way compiles the data path anew after the other.
+     * Returns {@code result}, which must be at least -1, or the negated errno if it is -1. The code is branch-free
+     * because the outcome depends on the kernel: if the JIT speculated on one outcome, the other would deoptimize the
+     * data path.
      */
     int orError(int result) {
         int failed = result >> (Integer.SIZE - 1);

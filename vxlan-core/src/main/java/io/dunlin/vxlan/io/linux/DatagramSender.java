@@ -5,24 +5,24 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 
 /**
- * Sends packets of a batch from one socket with as few and as large calls as the kernel takes: datagrams of one size to one peer, the
- * last of which may be shorter, become one message that the kernel or the network card cuts again (UDP_SEGMENT), and all messages one
- * sendmmsg(2). Nothing is copied: messages gather heads and payload from where they lie.
+ * Sends the packets of a batch from one socket with as few system calls as possible. Equal-sized datagrams for the same
+ * peer, of which the last may be shorter, form one message that the kernel or NIC segments (UDP_SEGMENT). All messages
+ * are passed to a single sendmmsg(2). Nothing is copied: iovecs reference the headers and payloads in place.
  *
- * <p>Belongs to one thread at a time; between {@link #begin} and {@link #flush} to one socket.
+ * <p>Not thread-safe. Between {@link #begin} and {@link #flush}, an instance is tied to one socket.
  */
 final class DatagramSender {
-    /** Bytes in one message: what fits one IPv4 packet. */
+    /** The maximum message size in bytes: the UDP payload of the largest IPv4 packet. */
     private static final int MAX_BYTES = 65_507;
 
-    /** A segment's head, and its payload. */
+    /** A segment needs one iovec for its headers and one for its payload. */
     private static final int PIECES_PER_DATAGRAM = 2;
 
     private static final int PIECES = 2048;
 
-    /** The system call, or what stands for it in a test. */
+    /** The sendmmsg system call, which tests can replace. */
     interface Call {
-        /** As {@link SocketCalls#sendmmsg}. */
+        /** See {@link SocketCalls#sendmmsg}. */
         int send(CallState state, int socket, long messages, int count, int flags);
     }
 
@@ -35,22 +35,22 @@ final class DatagramSender {
 
     private int socket;
 
-    // The messages so far; the last one may grow.
+    // The pending messages. The last one may still be extended.
     private int count;
     private final int[] firstPiece = new int[MessageArray.CAPACITY + 1];
     private final int[] datagrams = new int[MessageArray.CAPACITY];
-    /** Piece by piece, whose it is. */
+    /** The index of the packet to which each iovec belongs. */
     private final int[] packetOf = new int[PIECES];
 
-    // Of the last one.
+    // The state of the last message.
     private boolean mayGrow;
     private int size;
     private int bytes;
     private int ecn;
 
     /**
-     * @param family of the sockets
-     * @param port all datagrams go to
+     * @param family the address family of the sockets
+     * @param port the default destination port
      * @param segmenting whether to use UDP_SEGMENT
      */
     DatagramSender(int family, int port, boolean segmenting) {
@@ -68,7 +68,7 @@ final class DatagramSender {
         return segmenting;
     }
 
-    /** From here on {@code socket} sends. */
+    /** Starts a new set of messages to be sent from {@code socket}. */
     void begin(int socket) {
         this.socket = socket;
         reset();
@@ -80,7 +80,10 @@ final class DatagramSender {
         messages.pieces.clear();
     }
 
-    /** Adds a packet, or all segments of one that is cut. What there is no room for any more is sent first. */
+    /**
+     * Adds a packet, or all segments of a segmented packet. Pending messages are flushed first if there is no space
+     * left.
+     */
     void add(PacketBatch batch, int index) {
         if (!batch.isCut(index)) {
             addDatagram(batch, index, batch.length(index));
@@ -91,7 +94,8 @@ final class DatagramSender {
         int segments = batch.segments(index);
         if (mayGrow
                 && (datagrams[count - 1] + segments > mostDatagrams || bytes + batch.totalLength(index) > MAX_BYTES)) {
-            mayGrow = false; // what leaves in two messages arrives in two, and would become two super-packets there
+            // start a new message: a packet split across two messages would become two GRO packets at the receiver
+            mayGrow = false;
         }
         if (batch.isSideBySide(index)) {
             addSideBySide(batch, index);
@@ -119,9 +123,10 @@ final class DatagramSender {
     }
 
     /**
-     * Makes room for segment {@code k}, and for as many behind it as fit the same message: all but the last are of one length, and need no look each.
+     * Reserves space for segment {@code k} and for as many following segments as fit in the same message. All segments
+     * but the last have the same length, so they need no individual checks.
      *
-     * @return how many there is room for
+     * @return the number of segments reserved
      */
     private int addDatagrams(PacketBatch batch, int index, int k, int length) {
         addDatagram(batch, index, length);
@@ -141,7 +146,7 @@ final class DatagramSender {
         messages.pieces.add(address, length);
     }
 
-    /** The kernel copies one long piece sooner than many short ones. */
+    /** Extends the last iovec if possible, because the kernel copies one long iovec faster than many short ones. */
     private void extendPiece(int index, long address, int length) {
         int last = messages.pieces.count() - 1;
         boolean isOwn = last >= firstPiece[count - 1] && packetOf[last] == index;
@@ -150,7 +155,7 @@ final class DatagramSender {
         }
     }
 
-    /** Begins a message, or goes on with the last one, so that a datagram's pieces can be added. */
+    /** Starts a new message or extends the last one, so that a datagram's iovecs can be added. */
     private void addDatagram(PacketBatch batch, int index, int length) {
         if (!mayGrow || !fitsLast(batch, index, length)) {
             endLast();
@@ -176,7 +181,7 @@ final class DatagramSender {
     private boolean fitsLast(PacketBatch batch, int index, int length) {
         int peerOf = packetOf[firstPiece[count - 1]];
         return length <= size
-                && length > 0 // the kernel cuts no datagram of no bytes off a message
+                && length > 0 // UDP_SEGMENT cannot produce an empty datagram
                 && datagrams[count - 1] < mostDatagrams
                 && bytes + length <= MAX_BYTES
                 && messages.pieces.left() >= PIECES_PER_DATAGRAM
@@ -186,7 +191,7 @@ final class DatagramSender {
                 && batch.ecn(index) == ecn;
     }
 
-    /** All pieces of the last message are there. */
+    /** Finalizes the last message once all its iovecs have been added. */
     private void endLast() {
         if (count > 0) {
             int last = count - 1;
@@ -197,9 +202,9 @@ final class DatagramSender {
     }
 
     /**
-     * Sends what was added. The kernel stops at the first message it does not take, and says why only when asked again from there on. A
-     * full buffer is tried once more in each group: by then the device may have drained it; beyond that, dropping is what a congested
-     * router does.
+     * Sends the pending messages. The kernel stops at the first message it rejects, and reports the error only when
+     * called again from that message. A full buffer is retried once per flush, since the device may have drained it in
+     * the meantime. After that, packets are dropped as by a congested router.
      */
     void flush(PacketBatch batch) {
         endLast();
@@ -219,7 +224,7 @@ final class DatagramSender {
         reset();
     }
 
-    /** @return messages the kernel took, or the negative of the errno */
+    /** @return the number of messages sent, or the negated errno */
     private int send(int message, int several) {
         int sent;
         do {
@@ -243,7 +248,7 @@ final class DatagramSender {
         }
     }
 
-    /** Sends the datagrams of a message by themselves, so that it is known which of them the kernel does not take. */
+    /** Sends a message's datagrams individually, to find out which of them the kernel rejects. */
     private void sendOneByOne(PacketBatch batch, int message) {
         messages.setControl(message, 0, batch.ecn(packetOf[firstPiece[message]]));
         int end = firstPiece[message + 1];
@@ -262,7 +267,7 @@ final class DatagramSender {
         }
     }
 
-    /** The same for datagrams that make up one piece. */
+    /** Sends the datagrams of one contiguous iovec individually. */
     private void sendPieceOneByOne(PacketBatch batch, int message, int piece) {
         long at = messages.pieces.base(piece);
         long end = at + messages.pieces.length(piece);

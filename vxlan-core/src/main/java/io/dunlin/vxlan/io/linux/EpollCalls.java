@@ -7,12 +7,12 @@ final class EpollCalls {
     static final int EPOLL_CTL_DEL = 2;
     static final int EPOLLIN = 1;
 
-    // struct epoll_event { uint32_t events; uint64_t data; } is packed on x86-64 alone (linux/eventpoll.h,
+    // struct epoll_event { uint32_t events; uint64_t data; } is packed only on x86-64 (linux/eventpoll.h,
     // EPOLL_PACKED).
     private static final boolean PACKED = Linux.isX86(System.getProperty("os.arch"));
-    /** Bytes of a {@code struct epoll_event}. */
+    /** The size of a {@code struct epoll_event}, in bytes. */
     static final int EVENT_SIZE = PACKED ? 12 : 16;
-    /** Offset of its {@code data}; {@code events} stands at 0. */
+    /** The offset of the {@code data} field. The {@code events} field is at offset 0. */
     static final int EVENT_DATA = PACKED ? 4 : 8;
 
     private static final LibcFunction CREATE = LibcFunction.named("epoll_create1");
@@ -31,10 +31,10 @@ final class EpollCalls {
     }
 
     /**
-     * A signal ends it early, with what is there then.
+     * Waits for events. If a signal interrupts the wait, returns the events available at that time.
      *
-     * @param events address of room for {@code count} events
-     * @param milliseconds -1: without end
+     * @param events the address of an array of {@code count} events
+     * @param milliseconds the timeout, or -1 to wait indefinitely
      */
     static int await(CallState state, int epoll, long events, int count, int milliseconds) {
         int ready = WAIT.callUnchecked(epoll, events, count, milliseconds, 0);

@@ -16,30 +16,34 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits with epoll(7), level-triggered: a source that is not emptied is ready again next time, so a batch may end when it is full. An
- * eventfd wakes it for sources in memory.
+ * A poller based on level-triggered epoll(7). A source that is not drained is reported again by the next poll, so a
+ * worker may stop reading when its batch is full. In-memory sources wake the poller through an eventfd.
  *
- * <p><b>No wake-up is lost.</b> One word, {@code phase}, has two writers: the worker moves it RUNNING → WAITING before it blocks and back
- * to RUNNING after; {@link #raise} swaps in RAISED. All changes of a word have one order, so there are two cases. The raise comes before the
- * worker's RUNNING → WAITING: that fails, and the worker does not block. It comes after: the raiser gets WAITING back, and writes the
- * eventfd. Either way the worker, when it swaps RAISED out, sees what the raiser published (its acquire pairs with the raiser's
- * release), and looks at its sources in memory after that. A raise between two calls of {@link #poll} is kept for the next.
+ * <p><b>No wakeup is lost.</b> The {@code phase} field has two writers. The worker changes it from RUNNING to WAITING
+ * before blocking, and back to RUNNING afterwards. {@link #raise} swaps in RAISED. Writes to one field are totally
+ * ordered, so there are two cases. If the raise comes first, the worker's transition to WAITING fails and the worker
+ * does not block. If it comes later, the raising thread sees WAITING and writes to the eventfd. In both cases the
+ * worker sees what the raising thread published once it swaps RAISED out (its acquire pairs with the raise's release),
+ * and only then checks its in-memory sources. A raise between two calls to {@link #poll} takes effect in the next call.
  *
- * <p>Rejected: a "waiting" flag which the raiser only reads. That is cheaper by a few nanoseconds, but right only if each publisher
- * orders its publication before that read by a full fence, and a raise before the flag is set would be lost to a worker that has
- * nothing in memory to look at again.
+ * <p>Rejected alternative: a "waiting" flag that the raising thread only reads. It saves a few nanoseconds, but is
+ * correct only if every publisher issues a full fence before that read. Also, a raise before the flag is set would be
+ * lost if the worker has no in-memory state to recheck.
  *
- * <p>Nothing is allocated in {@link #poll}. Run by a platform thread: it blocks in native code.
+ * <p>{@link #poll} does not allocate. It blocks in native code, so it must run on a platform thread.
  */
 public final class EpollPoller implements Poller {
-    /** Events taken per call. The kernel puts a level-triggered source it reported behind the others, so the rest comes next time. */
+    /**
+     * The maximum number of events per call. The kernel moves reported level-triggered sources to the end of the ready
+     * list, so the next call returns the rest.
+     */
     private static final int MAX_EVENTS = 64;
 
     private static final int RUNNING = 0;
     private static final int WAITING = 1;
     private static final int RAISED = 2;
 
-    /** {@code data} of the eventfd's events; those of sources are their slots. */
+    /** The {@code data} value of the eventfd's events. For all other events, {@code data} is the source's slot. */
     private static final long WAKE_UP = -1;
 
     private static final ValueLayout.OfLong EVENT_DATA = ValueLayout.JAVA_LONG_UNALIGNED;
@@ -56,19 +60,19 @@ public final class EpollPoller implements Poller {
     }
 
     private final CallState state = new CallState();
-    private final Arena arena = Arena.ofShared(); // built by one thread, used by the worker
+    private final Arena arena = Arena.ofShared(); // created by one thread and used by the worker
     private final MemorySegment events = arena.allocate((long) MAX_EVENTS * EpollCalls.EVENT_SIZE, 8);
-    /** A counter as eventfd(2) reads and writes it: where the worker drains to. */
+    /** The buffer into which the worker reads the eventfd(2) counter to reset it. */
     private final MemorySegment drained = arena.allocate(JAVA_LONG);
 
     private final MemorySegment one = arena.allocateFrom(JAVA_LONG, 1);
     private final int wakeUp;
     private int epoll;
 
-    @SuppressWarnings("UnusedVariable") // through PHASE
+    @SuppressWarnings("UnusedVariable") // accessed through PHASE
     private volatile int phase = RUNNING;
 
-    /** Slot by slot; null where a source was removed. */
+    /** The sources by slot. The slot of a removed source is null. */
     private @Nullable Pollable[] sources = new Pollable[8];
 
     private Duty[] duties = new Duty[8];
@@ -83,9 +87,9 @@ public final class EpollPoller implements Poller {
     }
 
     /**
-     * Opens one that watches nothing yet.
+     * Opens a poller with no sources.
      *
-     * @throws LinuxException the kernel refused; nothing stays open
+     * @throws LinuxException if a system call fails; no descriptors are left open
      */
     public static EpollPoller open() throws IOException {
         var state = new CallState();
@@ -108,7 +112,7 @@ public final class EpollPoller implements Poller {
     @Override
     public void add(Pollable source, Duty duty) throws IOException {
         if (slotOf(source) >= 0) {
-            throw new IllegalArgumentException(source + " is watched already");
+            throw new IllegalArgumentException(source + " is already being watched");
         }
         int slot = freeSlot();
         if (source.descriptor() == Pollable.NO_DESCRIPTOR) {
@@ -135,7 +139,7 @@ public final class EpollPoller implements Poller {
     }
 
     private void watch(int descriptor, long data) throws LinuxException {
-        events.set(JAVA_INT, 0, EpollCalls.EPOLLIN); // errors are reported unasked
+        events.set(JAVA_INT, 0, EpollCalls.EPOLLIN); // errors are always reported
         events.set(EVENT_DATA, EpollCalls.EVENT_DATA, data);
         int result = EpollCalls.control(state, epoll, EpollCalls.EPOLL_CTL_ADD, descriptor, events.address());
         LinuxException.check(result, "epoll_ctl", "descriptor " + descriptor);
@@ -148,7 +152,7 @@ public final class EpollPoller implements Poller {
             throw new IllegalArgumentException(source + " is not watched");
         }
         sources[slot] = null;
-        duties[slot] = REMOVED; // also for whoever is still walking through the last poll's ready sources
+        duties[slot] = REMOVED; // in case a caller is still iterating over the last poll's ready sources
         int descriptor = source.descriptor();
         if (descriptor != Pollable.NO_DESCRIPTOR) {
             int result = EpollCalls.control(state, epoll, EpollCalls.EPOLL_CTL_DEL, descriptor, events.address());
@@ -156,8 +160,8 @@ public final class EpollPoller implements Poller {
         }
     }
 
-    /** Where the source is, or -1. */
-    @SuppressWarnings("ReferenceEquality") // sources are told apart by identity: a record may be watched twice, as two
+    /** Returns the source's slot, or -1 if it is not registered. */
+    @SuppressWarnings("ReferenceEquality") // sources are compared by identity: two equal records are two sources
     private int slotOf(Pollable source) {
         for (int slot = 0; slot < slots; slot++) {
             if (sources[slot] == source) {
@@ -176,7 +180,7 @@ public final class EpollPoller implements Poller {
         boolean waiting = milliseconds != 0 && PHASE.compareAndSet(this, RUNNING, WAITING);
         int count = EpollCalls.await(state, epoll, events.address(), MAX_EVENTS, waiting ? milliseconds : 0);
         if (milliseconds != 0 && takeRaise()) {
-            askMemory(); // found nothing before, or there would have been no wait
+            askMemory(); // no duplicates: the poll only waits if the first check found nothing
         }
         if (count < 0) {
             throw new LinuxException("epoll_wait", "poller", -count);
@@ -192,7 +196,10 @@ public final class EpollPoller implements Poller {
         return readyCount;
     }
 
-    /** Back to RUNNING. What was published before a raise that this takes is visible from here on. */
+    /**
+     * Resets the phase to RUNNING and returns whether a raise was pending. Data published before that raise is visible
+     * afterwards.
+     */
     private boolean takeRaise() {
         return (int) PHASE.getAndSet(this, RUNNING) == RAISED;
     }
@@ -206,7 +213,7 @@ public final class EpollPoller implements Poller {
         }
     }
 
-    /** Rounded up, so that a deadline has passed when its wait is over. */
+    /** Converts a timeout to milliseconds, rounding up so that the wait never ends before the deadline. */
     private static int milliseconds(long timeoutNanos) {
         if (timeoutNanos < 0) {
             return -1;
@@ -218,7 +225,8 @@ public final class EpollPoller implements Poller {
     @Override
     public Duty ready(int index) {
         if (index >= readyCount) {
-            throw new IndexOutOfBoundsException("source " + index + " of " + readyCount + " ready ones");
+            throw new IndexOutOfBoundsException(
+                    "index " + index + " is out of bounds for " + readyCount + " ready sources");
         }
         return duties[readySlots[index]];
     }
@@ -230,7 +238,10 @@ public final class EpollPoller implements Poller {
         }
     }
 
-    /** Rare: the worker slept. Locked against {@link #close}, after which the descriptor's number may be another file's. */
+    /**
+     * Wakes a blocked worker (the slow path). Synchronized with {@link #close}, after which the descriptor number may
+     * be reused for another file.
+     */
     private synchronized void wakeUp() {
         if (!closed) {
             FileCalls.writeUnchecked(wakeUp, one.address(), Long.BYTES);

@@ -1,8 +1,8 @@
 package io.dunlin.vxlan.io.linux;
 
 /**
- * Error numbers of Linux (asm-generic/errno-base.h and errno.h, which x86-64 and aarch64 share), those that the calls of this package
- * are known to give.
+ * The Linux error numbers that this package's calls are known to return (asm-generic/errno-base.h and errno.h, shared
+ * by x86-64 and aarch64).
  */
 final class Errno {
     static final int EPERM = 1;
@@ -38,7 +38,10 @@ final class Errno {
 
     private Errno() {}
 
-    /** Name and meaning, {@code "EPERM (operation not permitted)"}; {@code "errno 140"} for one that is not in the table. */
+    /**
+     * Returns the name and meaning of an error, such as {@code "EPERM (operation not permitted)"}, or a string like
+     * {@code "errno 140"} for an unknown one.
+     */
     static String describe(int errno) {
         return switch (errno) {
             case EPERM -> "EPERM (operation not permitted)";
@@ -46,12 +49,12 @@ final class Errno {
             case EINTR -> "EINTR (interrupted)";
             case EIO -> "EIO (input/output error)";
             case ENXIO -> "ENXIO (no such device or address)";
-            case EBADF -> "EBADF (not an open descriptor)";
-            case EAGAIN -> "EAGAIN (not now)";
+            case EBADF -> "EBADF (bad file descriptor)";
+            case EAGAIN -> "EAGAIN (resource temporarily unavailable)";
             case ENOMEM -> "ENOMEM (out of memory)";
             case EACCES -> "EACCES (permission denied)";
             case EBUSY -> "EBUSY (in use)";
-            case EEXIST -> "EEXIST (exists already)";
+            case EEXIST -> "EEXIST (already exists)";
             case ENODEV -> "ENODEV (no such device)";
             case ENOTDIR -> "ENOTDIR (not a directory)";
             case EINVAL -> "EINVAL (invalid argument)";

@@ -3,7 +3,7 @@ package io.dunlin.vxlan.io.linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** Calls on any descriptor: open(2), close(2), read(2), write(2), ioctl(2), eventfd(2). */
+/** System calls on file descriptors: open(2), close(2), read(2), write(2), ioctl(2) and eventfd(2). */
 final class FileCalls {
     static final int O_RDONLY = 0;
     static final int O_RDWR = 2;
@@ -29,7 +29,10 @@ final class FileCalls {
         }
     }
 
-    /** Errors are not reported: the descriptor is free in any case (close(2), "Dealing with error returns"). */
+    /**
+     * Closes a descriptor. Errors are ignored because the descriptor is released regardless (close(2), "Dealing with
+     * error returns").
+     */
     static void close(int descriptor) {
         CLOSE.callUnchecked(descriptor, 0, 0, 0, 0);
     }
@@ -38,7 +41,7 @@ final class FileCalls {
         return READ.call(state, descriptor, address, bytes);
     }
 
-    /** Bytes read, or -1: {@link #read} tells why. */
+    /** Returns the number of bytes read, or -1 on failure. Use {@link #read} to get the errno. */
     static int readUnchecked(int descriptor, long address, int bytes) {
         return READ.callUnchecked(descriptor, address, bytes, 0, 0);
     }
@@ -47,12 +50,12 @@ final class FileCalls {
         return WRITE.callOften(state, descriptor, address, bytes, 0, 0);
     }
 
-    /** write(2) for any thread, where failing does no harm. */
+    /** Calls write(2) and ignores errors. Thread-safe. */
     static void writeUnchecked(int descriptor, long address, int bytes) {
         WRITE.callUnchecked(descriptor, address, bytes, 0, 0);
     }
 
-    /** @param pieces address of {@code count} structures iovec, as {@link IovecArray} holds them */
+    /** @param pieces the address of {@code count} iovec structures, as stored by {@link IovecArray} */
     static int writev(CallState state, int descriptor, long pieces, int count) {
         return WRITEV.callOften(state, descriptor, pieces, count, 0, 0);
     }

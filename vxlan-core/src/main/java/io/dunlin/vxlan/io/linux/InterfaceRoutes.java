@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Routes over an interface, which the kernel removes when the interface is set down, and does not bring back when it is up again ({@code fib_disable_ip} in its
- * net/ipv4/fib_frontend.c).
+ * The routes through an interface. The kernel deletes them when the interface goes down and does not restore them when
+ * it comes up again ({@code fib_disable_ip} in net/ipv4/fib_frontend.c).
  *
- * @param device the interface's name in the namespace
+ * @param device the name of the interface in the namespace
  */
 public record InterfaceRoutes(NetworkNamespace namespace, String device, List<Cidr> routes) {
     public InterfaceRoutes {
@@ -16,9 +16,9 @@ public record InterfaceRoutes(NetworkNamespace namespace, String device, List<Ci
     }
 
     /**
-     * Adds those that are missing. While the interface is down there can be none.
+     * Adds any missing routes. Adds nothing while the interface is down.
      *
-     * @throws IOException if there is no such namespace or interface, or the kernel refuses a route
+     * @throws IOException if the namespace or interface does not exist, or the kernel rejects a route
      */
     public void restore() throws IOException {
         namespace.call(() -> {

@@ -3,14 +3,13 @@ package io.dunlin.vxlan.io.linux;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * What gathering calls take: structures iovec, one after the other. Belongs to one thread at a time.
- *
+ * An array of iovec structures for scatter/gather I/O. Not thread-safe.
  * <pre>
  * struct iovec, 64-bit   0 iov_base   8 iov_len
  * </pre>
  */
 final class IovecArray {
-    /** Most that one call takes (UIO_MAXIOV). */
+    /** The maximum number of iovecs per system call (UIO_MAXIOV). */
     static final int MAX_PER_CALL = 1024;
 
     private static final int SIZE = 16;
@@ -38,12 +37,12 @@ final class IovecArray {
         count = 0;
     }
 
-    /** Adds a piece. */
+    /** Appends an iovec. */
     void add(long address, int bytes) {
         set(count++, address, bytes);
     }
 
-    /** Makes the last piece longer, if that is where {@code address} goes on. */
+    /** Extends the last iovec if it ends at {@code address}, and returns whether it did. */
     boolean extendLast(long address, int bytes) {
         int last = count - 1;
         if (base(last) + length(last) != address) {
@@ -53,12 +52,12 @@ final class IovecArray {
         return true;
     }
 
-    /** Where the {@code index}-th piece begins. */
+    /** Returns the base address of the {@code index}-th iovec. */
     long base(int index) {
         return memory.hostI64(index * SIZE + BASE);
     }
 
-    /** Its bytes. */
+    /** Returns the length of the {@code index}-th iovec, in bytes. */
     int length(int index) {
         return (int) memory.hostI64(index * SIZE + BYTES);
     }
@@ -69,7 +68,7 @@ final class IovecArray {
         memory.hostI64(at + BYTES, bytes);
     }
 
-    /** Address of the {@code index}-th structure, for the call. */
+    /** Returns the address of the {@code index}-th structure, to be passed to a system call. */
     long address(int index) {
         return memory.address() + (long) index * SIZE;
     }

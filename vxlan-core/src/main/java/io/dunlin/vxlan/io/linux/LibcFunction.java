@@ -10,25 +10,27 @@ import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
 
 /**
- * A function of the C library, linked. The one class of the module that calls restricted methods; the classes {@code ...Calls} keep theirs
- * in static final fields, where the compiler inlines them.
+ * A linked C library function. This is the only class in the module that calls restricted methods. The {@code ...Calls}
+ * classes hold instances in static final fields, so that the JIT can inline them.
  *
- * <p><b>All have one shape</b>: five words in, an {@code int} out. Integers and pointers travel in a register each, and a function looks
- * at no more registers than it has parameters, and at no more bits than their types have (System V ABI for x86-64 section 3.2.3, AAPCS64
- * section 6.8). Variadic ones want one register more, which others do not look at, so all are called as if they were. Each shape of its own
- * costs the JVM a dozen classes: 20 of them took 135 ms of a node's start, and as much again of the compiler's time just when traffic came;
- * these two take 50. What a call returns here, a descriptor or a count of bytes below 2 GiB, fits an {@code int}.
+ * <p><b>All functions share one signature</b>: five 64-bit arguments and an {@code int} result. This works because each
+ * integer or pointer is passed in its own register, and a function ignores surplus registers and surplus high bits
+ * (System V ABI for x86-64 section 3.2.3, AAPCS64 section 6.8). Variadic functions need one more register, which other
+ * functions ignore, so all are called as variadic. Each distinct signature makes the JVM generate about a dozen
+ * classes: 20 signatures added 135 ms to node startup, and as much JIT time again when traffic began, whereas the two
+ * used here take 50 ms. Every result, a descriptor or a byte count below 2 GiB, fits in an {@code int}.
  *
- * <p>Memory is passed as its address: a segment's arena would be acquired and released around each call. Whoever calls keeps it alive.
+ * <p>Memory is passed by address, because passing a segment would acquire and release its arena on every call. The
+ * caller must keep the memory alive.
  *
- * @param plain the function by itself
- * @param capturing the same, which leaves {@code errno} in the segment that it takes first
+ * @param plain the handle that does not capture {@code errno}
+ * @param capturing the handle that stores {@code errno} in the segment passed as its first argument
  */
 record LibcFunction(MethodHandle plain, MethodHandle capturing) {
     private static final SymbolLookup SYMBOLS = Linker.nativeLinker().defaultLookup();
     private static final FunctionDescriptor SHAPE =
             FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
-    /** Of open(2) and ioctl(2), the third. */
+    /** The first variadic argument of open(2) and ioctl(2) is the third. */
     private static final Linker.Option VARIADIC = Linker.Option.firstVariadicArg(2);
 
     private static final Linker.Option ERRNO = Linker.Option.captureCallState(CallState.ERRNO);
@@ -42,7 +44,7 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
                 linker.downcallHandle(function, SHAPE, VARIADIC, ERRNO));
     }
 
-    /** What the function returns, or the negative of its errno where that is -1. */
+    /** Calls the function and returns its result, or the negated errno if the result is -1. */
     int call(CallState state, long a, long b, long c, long d, long e) {
         try {
             return state.orError((int) capturing.invokeExact(state.memory(), a, b, c, d, e));
@@ -56,17 +58,18 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
     }
 
     /**
-     * The same for the data path, for a function that has done nothing when it failed: errno is asked for by a second call.
+     * A variant of {@code call} for the data path, which captures errno only by repeating a failed call. The function
+     * must have no effect when it fails.
      *
-     * <p>The JDK slices the segment for errno at each call, and where the compiler's budget for inlining ends between the call and that
-     * slice, the slice is an object: 40 bytes a call, in one JVM of fifty.
+     * <p>The JDK slices the errno segment on every capturing call. If the JIT's inlining budget runs out before that
+     * slice, it is allocated on the heap: 40 bytes per call, in about one JVM run in fifty.
      */
     int callOften(CallState state, long a, long b, long c, long d, long e) {
         int result = callUnchecked(a, b, c, d, e);
         return result == -1 ? call(state, a, b, c, d, e) : result;
     }
 
-    /** What the function returns. Any thread may call it without a {@link CallState}. */
+    /** Calls the function without capturing errno. Thread-safe, and needs no {@link CallState}. */
     int callUnchecked(long a, long b, long c, long d, long e) {
         try {
             return (int) plain.invokeExact(a, b, c, d, e);
@@ -75,8 +78,8 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
         }
     }
 
-    /** For the catch clause that {@code invokeExact} demands: a linked function throws nothing of its own. */
+    /** Wraps the throwable that {@code invokeExact} declares. A native function never throws. */
     private static AssertionError unexpected(Throwable thrown) {
-        return new AssertionError("a downcall threw", thrown);
+        return new AssertionError("unexpected exception from a native call", thrown);
     }
 }

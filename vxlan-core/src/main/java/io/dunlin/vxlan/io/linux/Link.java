@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** One network interface, configured by netlink. Each method is one request; a refusal names it. On the socket's thread. */
+/**
+ * Configures a network interface through netlink. Each method sends one request, and exceptions name the request that
+ * failed. Confined to the socket's thread.
+ */
 final class Link {
     // linux/if_link.h
     private static final int IFLA_IFNAME = 3;
@@ -42,7 +45,10 @@ final class Link {
     // linux/pkt_sched.h
     private static final int TC_H_ROOT = -1;
 
-    /** Looks for {@link #awaitLocal}, a millisecond apart: it takes some ten microseconds, or a busy machine's time slice. */
+    /**
+     * The maximum number of polls in {@link #awaitLocal}, one millisecond apart. The wait is normally tens of
+     * microseconds, or one time slice on a busy machine.
+     */
     private static final int MAX_LOOKS = 1000;
 
     private final NetlinkSocket socket;
@@ -55,7 +61,7 @@ final class Link {
         this.index = index;
     }
 
-    /** The interface of that name in the socket's namespace. */
+    /** Looks up an interface by name in the socket's namespace. */
     static Link named(NetlinkSocket socket, String name) throws LinuxException {
         socket.request().begin(RTM_GETLINK, 0).link(0, 0, 0).attribute(IFLA_IFNAME, name);
         int index = socket.exchange("find interface", name);
@@ -74,24 +80,27 @@ final class Link {
         socket.exchange("set MTU " + mtu, "of " + name);
     }
 
-    /** @param packets that wait for the device's reader before more are dropped */
+    /** @param packets the number of packets queued for the device's reader before further packets are dropped */
     void setTxQueueLength(int packets) throws LinuxException {
         change().attribute(IFLA_TXQLEN, packets);
         socket.exchange("set txqueuelen " + packets, "of " + name);
     }
 
     /**
-     * Sets how large super-packets for it may be; the kernel cuts larger ones first. Kernels before 4.16 refuse it.
+     * Limits the size of GSO packets for the interface; the kernel segments larger ones first. Requires Linux 4.16.
      *
-     * @param segments in one super-packet
-     * @param bytes of one super-packet
+     * @param segments the maximum number of segments per GSO packet
+     * @param bytes the maximum size of a GSO packet
      */
     void setGsoLimits(int segments, int bytes) throws LinuxException {
         change().attribute(IFLA_GSO_MAX_SEGS, segments).attribute(IFLA_GSO_MAX_SIZE, bytes);
         socket.exchange("set gso_max_segs " + segments + ", gso_max_size " + bytes, "of " + name);
     }
 
-    /** Takes the queueing discipline away, as a veth has none. A TUN device has a queue of its own and drops there, so packets would only pass through this one. */
+    /**
+     * Sets the noqueue discipline, as on a veth. A TUN device has its own queue and drops packets there, so a qdisc
+     * would only add overhead.
+     */
     void queueNothing() {
         socket.request()
                 .begin(NetlinkRequest.RTM_NEWQDISC, NLM_F_CREATE)
@@ -100,7 +109,7 @@ final class Link {
         try {
             socket.exchange("set qdisc noqueue", "of " + name);
         } catch (LinuxException e) {
-            // a kernel without traffic control: the device works as it is
+            // The kernel has no traffic control support; the device works without it.
         }
     }
 
@@ -110,8 +119,8 @@ final class Link {
     }
 
     /**
-     * Keeps the interface from giving itself a link-local IPv6 address, and so from asking for routers; to be called before {@link
-     * #setUp}. Where IPv6 is disabled there is nothing to keep it from.
+     * Disables link-local IPv6 address generation, and thereby router solicitations. Must be called before
+     * {@link #setUp}. Does nothing if IPv6 is disabled.
      */
     void generateNoAddresses() throws LinuxException {
         var request = change();
@@ -130,7 +139,10 @@ final class Link {
         }
     }
 
-    /** IPv6 without duplicate address detection: the addresses come from a pool, and are usable at once. */
+    /**
+     * Adds an address. IPv6 duplicate address detection is disabled, because addresses come from a pool and must be
+     * usable immediately.
+     */
     void addAddress(IpAddress address, int prefixLength) throws LinuxException {
         var request = socket.request()
                 .begin(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL)
@@ -144,9 +156,9 @@ final class Link {
     }
 
     /**
-     * Waits until the kernel takes packets for an address of this interface, which is up. Of an IPv6 address it finishes the set-up on
-     * its own time after it has acknowledged it, even without duplicate address detection (addrconf_dad_work), and drops packets till then.
-     * If that takes longer than a second, whoever sends will notice; it is no reason not to go on.
+     * Waits until the kernel accepts packets for an address of this interface, which must be up. The kernel finishes
+     * setting up an IPv6 address asynchronously, even without duplicate address detection (addrconf_dad_work), and
+     * drops packets until then. Gives up silently after one second, because a longer delay should not prevent startup.
      */
     void awaitLocal(IpAddress address) throws LinuxException {
         for (int i = 0; i < MAX_LOOKS && !isLocal(address); i++) {
@@ -169,7 +181,7 @@ final class Link {
         }
     }
 
-    /** @param gateway next hop, in a network of this interface; null: the destination is on the link */
+    /** @param gateway the next hop, in a subnet of this interface, or null if the destination is on-link */
     void addRoute(IpAddress destination, int prefixLength, @Nullable IpAddress gateway) throws LinuxException {
         int scope = gateway == null && destination.isIpv4() ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE;
         var request = socket.request()
@@ -185,9 +197,10 @@ final class Link {
     }
 
     /**
-     * Moves it to another namespace and renames it on the way; this object is of no use afterwards.
+     * Moves the interface to another namespace and renames it. This object must not be used afterwards.
      *
-     * @throws LinuxException EEXIST: the name is in use there; the interface may be there already then, under its old name
+     * @throws LinuxException with EEXIST if the name is in use there; the interface may then have been moved under its
+     *     old name
      */
     void moveTo(NetworkNamespace namespace, String newName) throws LinuxException {
         int descriptor = namespace.open();

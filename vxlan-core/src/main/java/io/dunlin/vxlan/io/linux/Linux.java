@@ -3,16 +3,22 @@ package io.dunlin.vxlan.io.linux;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Whether this package can be used here. Asking loads no native code and prints no warning. Any thread. */
+/**
+ * Reports whether this package can be used on the current platform. The check loads no native code and prints no
+ * warning. Thread-safe.
+ */
 public final class Linux {
     private Linux() {}
 
-    /** Whether TUN devices and sockets of this package can be opened, as far as the platform is concerned (privileges are another matter). */
+    /** Returns whether the platform supports this package's TUN devices and sockets. Privileges are not checked. */
     public static boolean isAvailable() {
         return unavailableReason().isEmpty();
     }
 
-    /** Why not, in a line for people, with what to do about it; empty where it is available. */
+    /**
+     * Returns a one-line explanation of why this package is unavailable, with a remedy if there is one, or empty if it
+     * is available.
+     */
     public static Optional<String> unavailableReason() {
         return unavailableReason(
                 System.getProperty("os.name"),
@@ -36,7 +42,7 @@ public final class Linux {
         return Optional.empty();
     }
 
-    /** Whether structures have the layout of x86-64; otherwise it is that of all younger architectures. */
+    /** Returns whether the architecture is x86-64, whose structure layouts differ from those of newer architectures. */
     static boolean isX86(String architecture) {
         return architecture.equals("amd64") || architecture.equals("x86_64");
     }

@@ -6,8 +6,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A system call failed. The message is one line: the call, what it was about, the error's name, and what to do about it where that is
- * known.
+ * Thrown when a system call fails. The one-line message names the call, its target and the error, and suggests a remedy
+ * if one is known.
  */
 public final class LinuxException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -17,14 +17,14 @@ public final class LinuxException extends IOException {
     private final int errno;
 
     /**
-     * @param call the system call, the {@code ioctl}'s name, or what was asked of netlink
-     * @param object what it was about: a path, a device, an address
+     * @param call the name of the system call, {@code ioctl} or netlink request
+     * @param object the target of the call: a path, a device or an address
      */
     LinuxException(String call, String object, int errno) {
         this(call, object, errno, null);
     }
 
-    /** @param detail what the kernel itself said about it */
+    /** @param detail the kernel's own error message, or null */
     LinuxException(String call, String object, int errno, @Nullable String detail) {
         super(message(call, object, errno, detail));
         this.call = call;
@@ -33,9 +33,9 @@ public final class LinuxException extends IOException {
     }
 
     /**
-     * @param result of a call: 0 or more, or the negative of its errno
+     * @param result the result of a call: non-negative on success, or the negated errno
      * @return the result
-     * @throws LinuxException it is negative
+     * @throws LinuxException if the result is negative
      */
     static int check(int result, String call, String object) throws LinuxException {
         if (result < 0) {
@@ -44,17 +44,17 @@ public final class LinuxException extends IOException {
         return result;
     }
 
-    /** The call that failed: {@code "bind"}, {@code "TUNSETIFF"}. */
+    /** Returns the name of the call that failed, such as {@code "bind"} or {@code "TUNSETIFF"}. */
     public String call() {
         return call;
     }
 
-    /** What the call was about: a path, a device, an address. */
+    /** Returns the target of the call: a path, a device or an address. */
     public String object() {
         return object;
     }
 
-    /** The kernel's error number. */
+    /** Returns the kernel's error number. */
     public int errno() {
         return errno;
     }
@@ -86,7 +86,7 @@ public final class LinuxException extends IOException {
                 };
             case "bind" ->
                 switch (errno) {
-                    case EADDRINUSE -> "another socket receives there; 'ss -lunp' names its process";
+                    case EADDRINUSE -> "another socket is bound to that port; find its process with 'ss -lunp'";
                     case EADDRNOTAVAIL -> "no interface has that address";
                     case EACCES -> "ports below 1024 need CAP_NET_BIND_SERVICE";
                     default -> null;
@@ -100,21 +100,21 @@ public final class LinuxException extends IOException {
                     case EBUSY ->
                         "a device of that name is in use in this namespace; choose another, or 'ip link del' it";
                     case EPERM -> NEEDS_NET_ADMIN;
-                    case EINVAL -> "the kernel takes no device of that name or kind";
+                    case EINVAL -> "the kernel rejected the device name or type";
                     default -> null;
                 };
             case "move interface" ->
                 errno == EEXIST
                         ? "a device of that name is in use there; choose another, or 'ip link del' it"
                         : errno == EPERM ? NEEDS_NET_ADMIN : null;
-            case "read" -> errno == EBADFD || errno == EBADF ? "the device is gone, deleted or closed" : null;
+            case "read" -> errno == EBADFD || errno == EBADF ? "the device has been deleted or closed" : null;
             case "add address" ->
                 errno == EACCES || errno == EAFNOSUPPORT || errno == EOPNOTSUPP
                         ? "IPv6 is disabled there (sysctl net.ipv6.conf.all.disable_ipv6)"
                         : errno == EPERM ? NEEDS_NET_ADMIN : null;
             case "add route" ->
                 errno == ENETUNREACH || errno == EHOSTUNREACH
-                        ? "the gateway is in no network of this device"
+                        ? "the gateway is not in any subnet of this device"
                         : errno == EPERM ? NEEDS_NET_ADMIN : null;
             default -> errno == EPERM ? NEEDS_NET_ADMIN : null;
         };
@@ -129,7 +129,7 @@ public final class LinuxException extends IOException {
                 "load the driver with 'modprobe tun', or in a container 'mkdir -p /dev/net && mknod /dev/net/tun c 10 200'";
             case ENODEV, ENXIO -> "the kernel has no TUN driver: 'modprobe tun'";
             case EACCES -> "'chmod 0666 /dev/net/tun', or run as root";
-            case EPERM -> "a container needs the device allowed: --device /dev/net/tun";
+            case EPERM -> "allow the device in the container with --device /dev/net/tun";
             default -> null;
         };
     }

@@ -13,23 +13,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Kernel UDP sockets, driven by recvmmsg(2) and sendmmsg(2): one receives on the data-path port, several send, each from a port of its
- * own, so that routers and receivers spread flows by the outer source port (RFC 7348 section 5, {@link PortSpread}). A flow keeps its socket, so
- * its packets keep their order.
+ * An underlay socket that uses recvmmsg(2) and sendmmsg(2). One kernel socket receives on the data-path port. Several
+ * others send, each from its own port, so that routers and receivers can spread flows by outer source port (RFC 7348
+ * section 5, {@link PortSpread}). A flow stays on one socket, which preserves packet order.
  *
- * <p>Packets for a {@linkplain PacketBatch#peerPort port of the peer's own} leave from the data-path port, in the batch's order. That is ESP for Linux, which
- * reports a changed mapping for each other port, and drops packets whose numbers come too late.
+ * <p>Packets with an explicit {@linkplain PacketBatch#peerPort peer port} are sent from the data-path port, in batch
+ * order. This is needed for ESP to Linux peers: Linux reports a changed NAT mapping for every other source port, and
+ * drops packets whose sequence numbers arrive too late.
  *
- * <p><b>Offloads.</b> Where the kernel can, it joins datagrams of one flow on receipt (UDP_GRO, Linux 5.0) and cuts on sending
- * (UDP_SEGMENT, Linux 4.18): dozens of them then cost little more than one.
+ * <p><b>Offloads.</b> If the kernel supports it, received datagrams of a flow are coalesced (UDP_GRO, Linux 5.0) and
+ * sent datagrams are segmented by the kernel (UDP_SEGMENT, Linux 4.18). Dozens of datagrams then cost little more than
+ * one.
  *
- * <p>Rejected: a raw socket, which could write any source port, needs CAP_NET_RAW and a checksum of our own. Unconnected sockets, since
- * peers are many and kernel VXLAN sends from changing ports.
+ * <p>Rejected alternative: a raw socket could use any source port, but needs CAP_NET_RAW and a checksum computed in
+ * user space. The sockets are unconnected because there are many peers, and kernel VXLAN peers send from varying ports.
  *
- * <p>Opened by any thread, then used by the worker alone. Nothing is allocated after opening.
+ * <p>Any thread may open the socket; afterwards it is confined to the worker. Nothing is allocated after opening.
  */
 public final class LinuxUdpSocket implements UdpBatchSocket {
-    /** Sending sockets, unless said otherwise. */
+    /** The default number of source ports, each with its own sending socket. */
     public static final int DEFAULT_SOURCE_PORTS = 64;
 
     private static final int MAX_SOURCE_PORTS = 64;
@@ -46,10 +48,10 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     private final DatagramSender sender;
     private int receiving;
 
-    /** Bytes of the largest message of the last call, by which the next one is planned. */
+    /** The size in bytes of the largest message in the last receive call, used to size the next call. */
     private int lastLargest = 1;
 
-    /** A bit for each sending socket that the batch has a packet for. */
+    /** A bit set of the sending sockets for which the batch has packets. */
     private final long[] due = new long[2 * MAX_SOURCE_PORTS / Long.SIZE];
 
     private LinuxUdpSocket(
@@ -71,39 +73,45 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         sending.hold();
     }
 
-    /** As {@link #open(IpAddress, int, int, boolean)} with {@value #DEFAULT_SOURCE_PORTS} source ports and all offloads. */
+    /**
+     * Calls {@link #open(IpAddress, int, int, boolean)} with {@value #DEFAULT_SOURCE_PORTS} source ports and offloads
+     * enabled.
+     */
     public static LinuxUdpSocket open(IpAddress address, int port) throws IOException {
         return open(address, port, DEFAULT_SOURCE_PORTS, true);
     }
 
     /**
-     * The largest IP packet that the kernel takes for another host, in bytes: that of the way there, or what a router on it said in the last ten minutes.
+     * Returns the kernel's path MTU to another host, in bytes: the route's MTU, or a lower value that a router reported
+     * in the last ten minutes.
      *
-     * @param from an address of this host's
-     * @throws LinuxException there is no way there
+     * @param from a local address
+     * @throws LinuxException if there is no route to the host
      */
     public static int pathMtu(IpAddress from, IpAddress to) throws IOException {
         return UdpDescriptors.pathMtu(new CallState(), from, to);
     }
 
-    /** As {@link #openSharing} for one worker. */
+    /** Opens a socket for a single worker. See {@link #openSharing}. */
     public static LinuxUdpSocket open(IpAddress address, int port, int sourcePorts, boolean offloads)
             throws IOException {
         return openSharing(address, port, sourcePorts, offloads, 1).getFirst();
     }
 
     /**
-     * Opens sockets for several workers in the calling thread's network namespace. They share the port: the kernel spreads what arrives
-     * over them by a hash of addresses and ports, so that a flow keeps to one (SO_REUSEPORT).
+     * Opens one socket per worker in the calling thread's network namespace. The sockets share the port (SO_REUSEPORT).
+     * The kernel distributes datagrams by a hash of addresses and ports, so each flow stays on one socket.
      *
-     * @param address the data-path address: one of this host's, not link-local
-     * @param port UDP port to receive on and to send to, 1 to 65535; 0 lets the kernel pick one
-     * @param sourcePorts sending sockets: a power of two, 1 to 64; several workers share twice as many. More spread better over many paths and cores; each costs a
-     *     descriptor, some 3 KiB of the kernel's memory, and a call per batch that has a packet for it
-     * @param offloads whether to use the offloads the kernel has
-     * @param workers how many to open, 1 to 256
-     * @throws IllegalArgumentException an argument is out of range
-     * @throws LinuxException the kernel refused, as when the port is in use; nothing stays open
+     * @param address the data-path address, which must be local and not link-local
+     * @param port the UDP port to receive on and send to, 1 to 65535, or 0 for an ephemeral port
+     * @param sourcePorts the number of sending sockets, a power of two from 1 to 64; multiple workers share twice as
+     *     many. More ports spread traffic better over paths and cores, but each costs a descriptor, about 3 KiB of
+     *     kernel memory, and one system call per batch that uses it
+     * @param offloads whether to use the offloads that the kernel supports
+     * @param workers the number of sockets to open, 1 to 256
+     * @throws IllegalArgumentException if an argument is out of range
+     * @throws LinuxException if a system call fails, for example because the port is in use; no descriptors are left
+     *     open
      */
     public static List<LinuxUdpSocket> openSharing(
             IpAddress address, int port, int sourcePorts, boolean offloads, int workers) throws IOException {
@@ -113,10 +121,10 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         }
         if (sourcePorts < 1 || sourcePorts > MAX_SOURCE_PORTS || Integer.bitCount(sourcePorts) != 1) {
             throw new IllegalArgumentException(
-                    sourcePorts + " source ports: allowed are powers of two from 1 to " + MAX_SOURCE_PORTS);
+                    sourcePorts + " source ports: expected a power of two from 1 to " + MAX_SOURCE_PORTS);
         }
         if (workers < 1 || workers > MAX_WORKERS) {
-            throw new IllegalArgumentException(workers + " workers: allowed are 1 to " + MAX_WORKERS);
+            throw new IllegalArgumentException(workers + " workers: expected 1 to " + MAX_WORKERS);
         }
         var sockets = new ArrayList<LinuxUdpSocket>(workers);
         var state = new CallState();
@@ -153,16 +161,16 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     private static void requireUsable(IpAddress address) {
         InetAddress inet = address.toInetAddress();
         if (inet.isAnyLocalAddress()) {
-            throw new IllegalArgumentException(
-                    "data-path address " + address + " stands for all addresses: give the one that peers send to");
+            throw new IllegalArgumentException("data-path address " + address
+                    + " is the wildcard address: specify the address that peers send to");
         }
         if (inet.isMulticastAddress()) {
             throw new IllegalArgumentException(
-                    "data-path address " + address + " is multicast: give one of this host's");
+                    "data-path address " + address + " is multicast: specify a unicast address of this host");
         }
         if (!address.isIpv4() && inet.isLinkLocalAddress()) {
-            throw new IllegalArgumentException("data-path address " + address
-                    + " is link-local, and means nothing without its interface: give a routable one");
+            throw new IllegalArgumentException(
+                    "data-path address " + address + " is link-local: specify a routable address");
         }
     }
 
@@ -171,7 +179,10 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         return localAddress;
     }
 
-    /** With what the kernel lacks: {@code "linux (sendmmsg; no UDP_SEGMENT)"}. */
+    /**
+     * Returns the implementation name, including any offloads that the kernel lacks, such as {@code "linux (sendmmsg;
+     * no UDP_SEGMENT)"}.
+     */
     @Override
     public String kind() {
         if (joining && sender.isSegmenting()) {
@@ -188,13 +199,13 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         return receiving;
     }
 
-    /** Never asked: the descriptor tells. */
+    /** Never called, because readiness is reported through the descriptor. */
     @Override
     public boolean isReady() {
         return true;
     }
 
-    /** Not needed: the descriptor tells. */
+    /** Does nothing, because readiness is reported through the descriptor. */
     @Override
     public void signalTo(Signal signal) {}
 
@@ -203,7 +214,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         int before = batch.count();
         while (!batch.isFull()) {
             int message =
-                    batch.slotsUsed() % MessageArray.CAPACITY; // so that each receives into the same slot each time
+                    // keeps the mapping from messages to slots stable across calls
+                    batch.slotsUsed() % MessageArray.CAPACITY;
             int asked = Math.min(Math.min(batch.receivesLeft(), planned(batch)), MessageArray.CAPACITY - message);
             if (receiveUpTo(message, asked, batch) < asked) {
                 break;
@@ -212,7 +224,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         return batch.count() - before;
     }
 
-    /** Messages to ask for: few if the kernel has joined many datagrams to each. */
+    /** Returns the number of messages to request: fewer if the kernel has been coalescing many datagrams into each. */
     private int planned(PacketBatch batch) {
         return Math.clamp(PacketBatch.segmentsOf(batch.bytesLeft(), lastLargest), 1, MessageArray.CAPACITY);
     }
@@ -263,7 +275,10 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         incoming.setReceivingAgain(message);
     }
 
-    /** Nothing there; no memory just now; or an ICMP error about an earlier datagram, which the call took off the socket by telling it. */
+    /**
+     * Returns whether a receive error is temporary: no data, a memory shortage, or an ICMP error for an earlier
+     * datagram, which the failed call has cleared.
+     */
     private static boolean isTransient(int errno) {
         return switch (errno) {
             case Errno.EAGAIN,

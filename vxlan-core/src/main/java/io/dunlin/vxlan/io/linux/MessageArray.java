@@ -4,9 +4,8 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * What sendmmsg(2) and recvmmsg(2) work on: {@value #CAPACITY} structures mmsghdr, each with a socket address and room for two control
- * messages of its own. Those pointers are laid out once. Belongs to one thread at a time.
- *
+ * An array of {@value #CAPACITY} mmsghdr structures for sendmmsg(2) and recvmmsg(2). Each has its own socket address
+ * and space for two control messages; those pointers are set up once. Not thread-safe.
  * <pre>
  * struct mmsghdr, 64-bit   0 msg_name      8 msg_namelen (int)   16 msg_iov     24 msg_iovlen
  *                         32 msg_control  40 msg_controllen      48 msg_flags (int)          56 msg_len (int)
@@ -14,7 +13,7 @@ import io.dunlin.vxlan.wire.Memory;
  * </pre>
  */
 final class MessageArray {
-    /** Messages per call: beyond some dozens the cost of the call itself is spread thin enough. */
+    /** The maximum number of messages per call. A few dozen are enough to amortize the system call. */
     static final int CAPACITY = 64;
 
     private static final int HEADER_SIZE = 64;
@@ -31,12 +30,12 @@ final class MessageArray {
     private static final int CMSG_LEVEL = 8;
     private static final int CMSG_TYPE = 12;
     private static final int CMSG_DATA = 16;
-    /** One control message with up to 8 bytes of data. */
+    /** The size of a control message with up to 8 bytes of data. */
     private static final int CONTROL_SIZE = 24;
 
     private static final int CONTROL_ROOM = 2 * CONTROL_SIZE;
 
-    /** Of the last byte of IPv4's type of service and IPv6's traffic class. */
+    /** The mask for the ECN bits in the IPv4 type of service or IPv6 traffic class. */
     private static final int ECN = 3;
 
     private static final int NAMES = CAPACITY * HEADER_SIZE;
@@ -46,19 +45,22 @@ final class MessageArray {
     private final int family;
     private final int port;
 
-    /** Messages that are prepared for receiving, from the first on, and for what room. */
+    /**
+     * The number of leading messages that are prepared for receiving. The next two fields identify the buffers they
+     * point to.
+     */
     private int ready;
 
     private long readyAddress;
     private int readyRoom;
 
-    /** What the messages gather from or scatter to. */
+    /** The iovecs that the messages refer to. */
     final IovecArray pieces;
 
     /**
-     * @param family of all the socket addresses
-     * @param port in all of them, unless {@link #setPeer} names another
-     * @param pieces room for iovecs
+     * @param family the address family of all socket addresses
+     * @param port the default port, which {@link #setPeer} can override
+     * @param pieces the number of iovecs to allocate
      */
     MessageArray(int family, int port, int pieces) {
         this.family = family;
@@ -73,28 +75,28 @@ final class MessageArray {
         }
     }
 
-    /** Address of the {@code index}-th header, for the call. */
+    /** Returns the address of the {@code index}-th header, to be passed to a system call. */
     long address(int index) {
         return memory.address() + (long) index * HEADER_SIZE;
     }
 
-    /** Which of the {@link #pieces} are message {@code index}'s. */
+    /** Assigns a range of {@link #pieces} to message {@code index}. */
     void setPieces(int index, int from, int count) {
         memory.hostI64(index * HEADER_SIZE + IOVEC, pieces.address(from));
         memory.hostI64(index * HEADER_SIZE + IOVEC_COUNT, count);
     }
 
-    /** To whom message {@code index} goes; to the usual port with 0. */
+    /** Sets the destination of message {@code index}. A port of 0 selects the default port. */
     void setPeer(int index, long high, long low, int otherPort) {
         Sockaddr.put(memory, name(index), family, otherPort == 0 ? port : otherPort);
         Sockaddr.putAddress(memory, name(index), family, high, low);
     }
 
     /**
-     * Says how message {@code index} leaves.
+     * Sets the control messages for sending message {@code index}.
      *
-     * @param segment bytes of the datagrams that it is cut into (UDP_SEGMENT); 0: it is one
-     * @param ecn two bits of the IP header's type of service or traffic class
+     * @param segment the UDP_SEGMENT size in bytes, or 0 to send a single datagram
+     * @param ecn the two ECN bits for the IP header
      */
     void setControl(int index, int segment, int ecn) {
         int control = control(index);
@@ -124,8 +126,9 @@ final class MessageArray {
     }
 
     /**
-     * Prepares the first {@code messages} for receiving, each into a slot of {@code batch} from {@code slot} on. Most often they are: what
-     * is done here for each message at each call is done for nothing, and costs the compiler a second of a node's first five.
+     * Prepares the first {@code messages} headers to receive into consecutive slots of {@code batch}, starting at
+     * {@code slot}. Headers that are already prepared, which is the usual case, are skipped. Redoing them on every call
+     * would be wasted work, and costs one second of JIT time in a node's first five seconds.
      */
     void setReceiving(PacketBatch batch, int slot, int messages) {
         long address = batch.memory().address() + batch.slotStart(slot);
@@ -141,7 +144,10 @@ final class MessageArray {
         }
     }
 
-    /** Once all is read of what was received into message {@code index}: recvmmsg has written over its lengths. */
+    /**
+     * Restores the length fields of message {@code index}, which recvmmsg overwrites. Call this after reading all
+     * results of the message.
+     */
     void setReceivingAgain(int index) {
         int header = index * HEADER_SIZE;
         memory.hostI32(header + NAME_LENGTH, Sockaddr.length(family));
@@ -156,12 +162,15 @@ final class MessageArray {
         return Sockaddr.low(memory, name(index), family);
     }
 
-    /** Bytes received into message {@code index}, at most those there was room for. */
+    /** Returns the number of bytes received into message {@code index}, at most the size of its buffer. */
     int received(int index) {
         return memory.hostI32(index * HEADER_SIZE + LENGTH);
     }
 
-    /** Bytes of each datagram that the kernel has joined to message {@code index} (UDP_GRO); 0 if it has joined none. */
+    /**
+     * Returns the size of the datagrams that the kernel coalesced into message {@code index} (UDP_GRO), or 0 if it
+     * coalesced none.
+     */
     int receivedSegmentSize(int index) {
         int control = control(index);
         boolean present = memory.hostI64(index * HEADER_SIZE + CONTROL_LENGTH) >= CMSG_DATA + Integer.BYTES
@@ -170,12 +179,12 @@ final class MessageArray {
         return present ? memory.hostI32(control + CMSG_DATA) : 0;
     }
 
-    /** Congestion notification that message {@code index} came with; 0 where the kernel does not say. */
+    /** Returns the ECN bits received with message {@code index}, or 0 if the kernel did not report them. */
     int receivedEcn(int index) {
         int control = control(index);
         long left = memory.hostI64(index * HEADER_SIZE + CONTROL_LENGTH);
         if (left > CONTROL_SIZE) {
-            control += CONTROL_SIZE; // behind that of UDP_GRO
+            control += CONTROL_SIZE; // skip the UDP_GRO control message
             left -= CONTROL_SIZE;
         }
         if (left <= CMSG_DATA) {
@@ -188,7 +197,7 @@ final class MessageArray {
         };
     }
 
-    /** Whether message {@code index} was larger than its room. */
+    /** Returns whether message {@code index} was larger than its buffer. */
     boolean isTruncated(int index) {
         return (memory.hostI32(index * HEADER_SIZE + FLAGS) & SocketCalls.MSG_TRUNC) != 0;
     }

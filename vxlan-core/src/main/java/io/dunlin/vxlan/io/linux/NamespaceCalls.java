@@ -1,6 +1,6 @@
 package io.dunlin.vxlan.io.linux;
 
-/** setns(2). */
+/** The setns(2) system call. */
 final class NamespaceCalls {
     private static final int CLONE_NEWNET = 0x4000_0000;
 
@@ -8,7 +8,7 @@ final class NamespaceCalls {
 
     private NamespaceCalls() {}
 
-    /** Moves the calling thread, and no other, into the network namespace that {@code descriptor} stands for. */
+    /** Moves only the calling thread into the network namespace that {@code descriptor} refers to. */
     static int enterNetwork(CallState state, int descriptor) {
         return SETNS.call(state, descriptor, CLONE_NEWNET, 0);
     }

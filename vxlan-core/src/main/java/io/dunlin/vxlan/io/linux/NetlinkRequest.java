@@ -7,8 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Writes one rtnetlink request, in host byte order and 4-byte steps (netlink(7), rtnetlink(7)).
- *
+ * Builds one rtnetlink request, in host byte order with 4-byte alignment (netlink(7), rtnetlink(7)).
  * <pre>
  * nlmsghdr   0 length (4)   4 type (2)   6 flags (2)   8 sequence (4)   12 port id (4)
  * then       a fixed header per kind of request, then attributes
@@ -39,12 +38,12 @@ final class NetlinkRequest {
 
     private final ByteBuffer buffer;
 
-    /** @param buffer the request's only home; more than it holds is a BufferOverflowException, a bug of the caller */
+    /** @param buffer the buffer to write to; overflowing it is a caller bug and throws BufferOverflowException */
     NetlinkRequest(ByteBuffer buffer) {
         this.buffer = buffer;
     }
 
-    /** Begins a request. An acknowledgement is always asked for. */
+    /** Starts a request. An acknowledgement is always requested. */
     NetlinkRequest begin(short type, int flags) {
         buffer.clear()
                 .putInt(0)
@@ -56,30 +55,30 @@ final class NetlinkRequest {
     }
 
     /**
-     * {@code struct ifinfomsg}: family (1), padding (1), type (2), index (4), flags (4), change (4).
+     * Writes a {@code struct ifinfomsg}: family (1), padding (1), type (2), index (4), flags (4), change (4).
      *
-     * @param change mask of the flags that are meant
+     * @param change the mask of the flags to change
      */
     NetlinkRequest link(int index, int flags, int change) {
         buffer.putInt(0).putInt(index).putInt(flags).putInt(change);
         return this;
     }
 
-    /** A {@code struct tcmsg}: family and padding, interface, handle (any), parent, info. */
+    /** Writes a {@code struct tcmsg}: family and padding, interface, handle (any), parent, info. */
     NetlinkRequest trafficControl(int index, int parent) {
         buffer.putInt(0).putInt(index).putInt(0).putInt(parent).putInt(0);
         return this;
     }
 
-    /** {@code struct ifaddrmsg}: family (1), prefix length (1), flags (1), scope (1), index (4). */
+    /** Writes a {@code struct ifaddrmsg}: family (1), prefix length (1), flags (1), scope (1), index (4). */
     NetlinkRequest address(int family, int prefixLength, int index) {
         buffer.put((byte) family).put((byte) prefixLength).putShort((short) 0).putInt(index);
         return this;
     }
 
     /**
-     * {@code struct rtmsg}: family (1), destination's prefix length (1), source's (1), TOS (1), table (1), protocol (1), scope (1), type
-     * (1), flags (4).
+     * Writes a {@code struct rtmsg}: family (1), destination prefix length (1), source prefix length (1), TOS (1),
+     * table (1), protocol (1), scope (1), type (1), flags (4).
      */
     NetlinkRequest route(int family, int prefixLength, int table, int protocol, int scope, int type) {
         buffer.put((byte) family).put((byte) prefixLength).putShort((short) 0);
@@ -89,7 +88,8 @@ final class NetlinkRequest {
     }
 
     /**
-     * {@code struct fib_rule_hdr}: family (1), destination's prefix length (1), source's (1), TOS (1), table (1), reserved (2), action (1), flags (4). The rule has another table looked up.
+     * Writes a {@code struct fib_rule_hdr} with the table lookup action: family (1), destination prefix length (1),
+     * source prefix length (1), TOS (1), table (1), reserved (2), action (1), flags (4).
      */
     NetlinkRequest rule(int family, int sourcePrefixLength) {
         byte lookUp = 1;
@@ -99,7 +99,7 @@ final class NetlinkRequest {
         return this;
     }
 
-    /** {@code struct nfgenmsg}: family (1), version (1), resource id (2, big-endian). */
+    /** Writes a {@code struct nfgenmsg}: family (1), version (1), resource id (2, big-endian). */
     NetlinkRequest netfilter(int family, int resource) {
         buffer.put((byte) family)
                 .put((byte) 0)
@@ -145,7 +145,7 @@ final class NetlinkRequest {
         return this;
     }
 
-    /** Begins an attribute that holds attributes; to be given to {@link #endNested}. */
+    /** Starts a nested attribute and returns its position, to be passed to {@link #endNested}. */
     int beginNested(int type) {
         int at = buffer.position();
         attributeHeader(type, 0);
@@ -157,7 +157,7 @@ final class NetlinkRequest {
         return this;
     }
 
-    /** Completes the request. @return its bytes */
+    /** Completes the request and returns its length in bytes. */
     int end(int sequence) {
         int length = buffer.position();
         buffer.putInt(LENGTH, length).putInt(SEQUENCE, sequence);

@@ -10,10 +10,10 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A NETLINK_ROUTE socket: one request, then its acknowledgement. It speaks to the network namespace of the thread that opened it, and is
- * that thread's alone.
+ * A NETLINK_ROUTE socket that sends one request at a time and reads its acknowledgement. It operates on the network
+ * namespace of the thread that opened it, and is confined to that thread.
  *
- * <p>rtnetlink handles a request before send(2) returns, so its answers are there when we look: waiting is an error, not a state.
+ * <p>rtnetlink handles a request before send(2) returns, so reads never block: a missing response is an error.
  */
 final class NetlinkSocket implements AutoCloseable {
     private static final int NETLINK_ROUTE = 0;
@@ -25,11 +25,11 @@ final class NetlinkSocket implements AutoCloseable {
     private static final int INDEX_IN_LINK = 4;
     private static final int TYPE_IN_ROUTE = 7;
 
-    /** Our requests are some hundred bytes. */
+    /** The size of the request buffer. Requests are a few hundred bytes. */
     private static final int REQUEST_LIMIT = 1024;
-    /** A link's description is 1 to 3 KB (the kernel's own limit for one message: 32 KB). */
+    /** The size of the response buffer. A link description is 1 to 3 KB, and the kernel limits a message to 32 KB. */
     private static final int ANSWER_LIMIT = 32 << 10;
-    /** Datagrams looked through for an acknowledgement: it is in the first or the second. */
+    /** The maximum number of datagrams to search for the acknowledgement, which is normally in the first or second. */
     private static final int ANSWERS = 8;
 
     private final Arena arena = Arena.ofConfined();
@@ -44,7 +44,7 @@ final class NetlinkSocket implements AutoCloseable {
 
     private NetlinkSocket(int socket) {
         this.socket = socket;
-        // For messages only; kernels before 4.12 have neither.
+        // These options only improve error messages. Kernels before 4.12 lack them.
         SocketCalls.setsockopt(state, socket, SocketCalls.SOL_NETLINK, SocketCalls.NETLINK_CAP_ACK, 1);
         SocketCalls.setsockopt(state, socket, SocketCalls.SOL_NETLINK, SocketCalls.NETLINK_EXT_ACK, 1);
     }
@@ -55,17 +55,17 @@ final class NetlinkSocket implements AutoCloseable {
         return new NetlinkSocket(check(socket, "socket", "netlink"));
     }
 
-    /** The one request there is; it is written anew for each {@link #exchange}. */
+    /** Returns the reusable request, which must be rewritten before each {@link #exchange}. */
     NetlinkRequest request() {
         return request;
     }
 
     /**
-     * Sends the request and waits for the kernel's word on it.
+     * Sends the request and reads the kernel's acknowledgement.
      *
-     * @param what was asked, and of which object: for the message
-     * @return of what was described: an interface's index, a route's type; 0 if nothing was
-     * @throws LinuxException the kernel refused
+     * @param what the operation, for the error message
+     * @return the interface index or route type in the response, or 0 if the response has neither
+     * @throws LinuxException if the kernel rejects the request
      */
     int exchange(String what, String object) throws LinuxException {
         sequence++;
@@ -90,7 +90,7 @@ final class NetlinkSocket implements AutoCloseable {
                     throw new LinuxException(what, object, Errno.EPROTO);
                 }
                 if (answered != sequence) {
-                    answers.position(end); // of a request that was given up
+                    answers.position(end); // a response to an abandoned request
                 } else if (type == NLMSG_ERROR && messageLength >= NetlinkRequest.HEADER_SIZE + 4) {
                     int error = answers.getInt(start + NetlinkRequest.HEADER_SIZE);
                     if (error == 0) {
@@ -108,7 +108,10 @@ final class NetlinkSocket implements AutoCloseable {
         throw new LinuxException(what, object, Errno.EPROTO);
     }
 
-    /** What the kernel says in words (extended acknowledgement): attributes behind the error and the request's header. */
+    /**
+     * Returns the kernel's error text (extended ACK), or null. It is in the attributes that follow the error code and
+     * the echoed request.
+     */
     private @Nullable String detail(int start, int end, short flags) {
         if ((flags & NLM_F_ACK_TLVS) == 0) {
             return null;
@@ -124,7 +127,7 @@ final class NetlinkSocket implements AutoCloseable {
                 return null;
             }
             if (answers.getShort(at + 2) == NLMSGERR_ATTR_MSG) {
-                var text = new byte[Math.max(0, bytes - 5)]; // without its closing zero
+                var text = new byte[Math.max(0, bytes - 5)]; // without the terminating NUL
                 answers.get(at + 4, text);
                 return new String(text, UTF_8);
             }

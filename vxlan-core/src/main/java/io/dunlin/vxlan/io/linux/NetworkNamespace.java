@@ -9,19 +9,19 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network namespace, by the file that stands for it; nothing is held open. Immutable, any thread.
+ * A network namespace, identified by its file path. No descriptor is held open. Immutable and thread-safe.
  *
- * <p>setns(2) moves a thread, not the process. So {@link #call} starts a platform thread of its own, moves that, and lets it end: no
- * other code ever finds itself in a foreign namespace. Descriptors opened inside keep belonging to the namespace, whichever thread uses
- * them later.
+ * <p>setns(2) moves a thread, not the process. {@link #call} therefore uses a dedicated platform thread that exits
+ * afterwards, so that unrelated code never runs in another namespace. Descriptors opened inside the namespace remain
+ * associated with it, whichever thread uses them later.
  */
 public final class NetworkNamespace {
-    /** Where ip-netns(8) keeps namespaces that have a name. */
+    /** The directory in which ip-netns(8) stores named namespaces. */
     static final String NAMED = "/run/netns/";
 
     private static final NetworkNamespace CURRENT = new NetworkNamespace(null);
 
-    // proc_pid_ns(5): the first is that of the program's first thread
+    // proc_pid_ns(5): /proc/self refers to the namespace of the main thread
     private static final Path OF_PROGRAM = Path.of("/proc/self/ns/net");
     private static final Path OF_THREAD = Path.of("/proc/thread-self/ns/net");
 
@@ -31,20 +31,23 @@ public final class NetworkNamespace {
         this.path = path;
     }
 
-    /** The one the calling thread is in; {@link #call} then just runs the code. */
+    /** Returns the calling thread's namespace, for which {@link #call} runs the code directly. */
     public static NetworkNamespace current() {
         return CURRENT;
     }
 
-    /** By the file that stands for it: {@code /run/netns/web}, {@code /proc/4711/ns/net}, a bind mount of such. */
+    /**
+     * Returns the namespace at a path such as {@code /run/netns/web} or {@code /proc/4711/ns/net}, or a bind mount of
+     * one.
+     */
     public static NetworkNamespace of(Path path) {
         return new NetworkNamespace(path.toString());
     }
 
     /**
-     * By the name it has in {@code ip netns}.
+     * Returns the namespace with the given {@code ip netns} name.
      *
-     * @throws IllegalArgumentException the name is empty or a path
+     * @throws IllegalArgumentException if the name is empty or a path
      */
     public static NetworkNamespace named(String name) {
         if (name.isEmpty() || name.equals(".") || name.equals("..") || name.contains("/")) {
@@ -54,9 +57,9 @@ public final class NetworkNamespace {
     }
 
     /**
-     * The one that a process is in.
+     * Returns the namespace of a process.
      *
-     * @param pid its process id, as this process sees it; 1 or more
+     * @param pid the process ID as seen by this process, at least 1
      */
     public static NetworkNamespace ofProcess(long pid) {
         if (pid < 1) {
@@ -66,19 +69,21 @@ public final class NetworkNamespace {
     }
 
     /**
-     * The one that this program was started in. A thread is born in that of the thread that starts it, and virtual threads run on any: where {@link #call} had code start some, a
-     * virtual thread may find itself in another one.
+     * Returns the namespace in which this process was started. This can differ from the calling thread's: a thread
+     * inherits the namespace of its creator, so a carrier thread started during {@link #call} may later run any virtual
+     * thread in another namespace.
      */
     public static NetworkNamespace ofProgram() throws IOException {
         return Files.exists(OF_THREAD) && !Files.isSameFile(OF_THREAD, OF_PROGRAM) ? of(OF_PROGRAM) : CURRENT;
     }
 
     /**
-     * Runs {@code code} inside the namespace, on a thread of its own that has ended when this returns. Threads that the code starts are
-     * in the namespace too, and stay there. An interrupt of the caller is passed on to that thread.
+     * Runs {@code code} in the namespace on a dedicated thread, which has terminated when this method returns. Threads
+     * started by the code remain in the namespace. Interrupts of the caller are forwarded to the dedicated thread.
      *
-     * @throws LinuxException the namespace does not exist, is none, or may not be entered; the code did not run
-     * @throws IOException what the code threw, or the cause is what it threw if that was another checked exception
+     * @throws LinuxException if the path does not exist, is not a network namespace, or may not be entered; the code
+     *     has not run
+     * @throws IOException if the code throws one; other checked exceptions are wrapped in one
      */
     public <T> T call(Callable<T> code) throws IOException {
         if (path == null) {
@@ -108,7 +113,10 @@ public final class NetworkNamespace {
         throw asIOException(task.exceptionNow());
     }
 
-    /** A descriptor of it, which the caller closes. Not for the {@link #current} one, which has no file. */
+    /**
+     * Opens a descriptor for the namespace, which the caller must close. Not supported for the {@link #current}
+     * namespace, which has no path.
+     */
     int open() throws LinuxException {
         if (path == null) {
             throw new IllegalStateException("the current namespace has no path");
@@ -138,7 +146,7 @@ public final class NetworkNamespace {
         }
     }
 
-    /** What {@code call} throws for it; unchecked ones are thrown here. */
+    /** Converts a checked exception to the one that {@code call} throws. Unchecked exceptions are rethrown directly. */
     private IOException asIOException(Throwable thrown) {
         return switch (thrown) {
             case IOException e -> e;
@@ -158,7 +166,7 @@ public final class NetworkNamespace {
         return Objects.hashCode(path);
     }
 
-    /** Its path, or {@code "current"}. */
+    /** Returns the path, or {@code "current"}. */
     @Override
     public String toString() {
         return path == null ? "current" : path;

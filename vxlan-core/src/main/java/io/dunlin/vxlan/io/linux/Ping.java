@@ -10,7 +10,10 @@ import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
 import org.jspecify.annotations.Nullable;
 
-/** Echo requests without a privilege: the kernel lets those send them whose group is in net.ipv4.ping_group_range, which is about IPv6 too (icmp(7)). */
+/**
+ * Sends ICMP echo requests without privileges. The process's group must be in net.ipv4.ping_group_range, which also
+ * applies to IPv6 (icmp(7)).
+ */
 public final class Ping {
     private static final int IPPROTO_ICMP = 1;
     private static final int IPPROTO_ICMPV6 = 58;
@@ -18,11 +21,12 @@ public final class Ping {
     private Ping() {}
 
     /**
-     * Sends an echo request from the network namespace of the calling thread, which is to be a platform thread, and waits for the reply.
+     * Sends an echo request from the calling thread's network namespace and waits for the reply. Must be called on a
+     * platform thread.
      *
-     * @param request its ICMP header first. The kernel puts in an identifier of its own
-     * @return the reply, its ICMP header first; null: none came in time
-     * @throws LinuxException the group is not in that range (EACCES), or there is no way to the host
+     * @param request the request, starting with its ICMP header; the kernel replaces the identifier
+     * @return the reply, starting with its ICMP header, or null on timeout
+     * @throws LinuxException if the group is not in the permitted range (EACCES), or there is no route to the host
      */
     public static byte @Nullable [] ask(IpAddress host, byte[] request, int seconds) throws LinuxException {
         var state = new CallState();

@@ -4,8 +4,8 @@ import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
 
 /**
- * Has the kernel keep packets from a raw socket that are for other ports: a program of the classic packet filter (linux/filter.h), whose instructions are
- *
+ * Attaches a classic BPF program (linux/filter.h) to a raw socket, so that the kernel discards packets for other ports.
+ * The instruction layout is:
  * <pre>
  * struct sock_filter   0 code (u16)   2 jt (u8)   3 jf (u8)   4 k (u32)
  * </pre>
@@ -27,7 +27,10 @@ final class PortFilter {
 
     private PortFilter() {}
 
-    /** Returns 0, or the negative of an errno. Packets of IPv4 are seen with their IP header, those of IPv6 without. */
+    /**
+     * Attaches the filter and returns 0, or the negated errno. The filter sees IPv4 packets with their IP header and
+     * IPv6 packets without it.
+     */
     static int attach(CallState state, int socket, boolean isIpv4, int port) {
         try (var arena = Arena.ofConfined()) {
             Memory memory = Memory.of(arena.allocate(PROGRAM + MOST * INSTRUCTION, Long.BYTES));

@@ -32,7 +32,10 @@ public final class PortRedirect implements AutoCloseable {
     private static final int NLA_F_NESTED = 0x8000;
     private static final String CHAIN = "output";
 
-    /** Before -100, where iptables and nftables do destination NAT. The first chain that translates a connection wins. */
+    /**
+     * The chain priority, ahead of -100 where iptables and nftables do destination NAT. The first chain that translates
+     * a connection wins.
+     */
     private static final int PRIORITY = -110;
 
     // linux/netfilter.h and linux/netfilter/nf_tables.h
@@ -79,7 +82,7 @@ public final class PortRedirect implements AutoCloseable {
     private static final int NFTA_NAT_REG_ADDR_MIN = 3;
     private static final int NFTA_NAT_REG_PROTO_MIN = 5;
 
-    // Offsets in the IPv4 header, and in those of UDP and TCP
+    // Field offsets in the IPv4, UDP and TCP headers
     private static final int PROTOCOL = 9;
     private static final int SOURCE = 12;
     private static final int DESTINATION = 16;
@@ -131,7 +134,7 @@ public final class PortRedirect implements AutoCloseable {
             if (e.errno() != Errno.EINVAL && e.errno() != Errno.EOPNOTSUPP) {
                 throw e;
             }
-            create(0, from, to); // The kernel does not know the flag.
+            create(0, from, to); // This kernel does not support the owner flag.
         }
     }
 

@@ -3,23 +3,31 @@ package io.dunlin.vxlan.io.linux;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Chooses the source port, that is the sending socket, of each flow. Flows are spread over all ports, as routers and receivers want it, unless the traffic is a crowd: mostly small
- * packets of many flows. Datagrams of one port can leave as one message, and each port takes a call of its own: with 64 ports such a packet costs 2.5 µs, with four 0.5. A crowd
- * therefore shares a few ports, or one. A flow changes its port only when that begins or ends (docs/adr/0026).
+ * Selects the source port, and thus the sending socket, of each flow. Flows are normally spread over all ports, which
+ * lets routers and receivers balance load. Traffic that consists mostly of small packets from many flows is an
+ * exception. Datagrams from one port can be sent as one message, but each port needs its own system call: such a packet
+ * costs 2.5 µs with 64 ports and 0.5 µs with four. That traffic therefore shares a few ports, or a single one. A flow
+ * changes its port only when sharing starts or stops (docs/adr/0026).
  *
- * <p>All workers of a node share one: see {@link SendingSockets}. Each has a {@link Tally}, which votes.
+ * <p>All workers of a node share one instance (see {@link SendingSockets}). Each worker has a {@link Tally} that votes
+ * for or against sharing.
  */
 final class PortSpread {
-    /** Batches that a worker sends from one vote to the next. */
+    /** The number of batches that a worker sends between votes. */
     private static final int BATCHES_OF_A_VOTE = 256;
 
-    /** Flows share ports once so many more votes are for it than against, and the other way round. That takes a tenth of a second at full speed. */
+    /**
+     * The net number of votes needed to start or stop sharing ports. Reaching it takes about 0.1 seconds at full load.
+     */
     private static final int MAJORITY = 16;
 
-    /** To carry so many bytes of bulk costs about as much as one call. */
+    /** The number of bytes of bulk traffic that cost about as much as one system call. */
     private static final int BYTES_OF_A_CALL = 4096;
 
-    /** Sharing begins where it saves a call for every second batch, and ends below one in eight. The gap keeps flows from changing their ports over and over. */
+    /**
+     * Sharing starts when it saves one call per two batches, and stops below one per eight. The hysteresis keeps flows
+     * from changing ports repeatedly.
+     */
     private static final int WORTH_SHARING = 2;
 
     private static final int WORTH_KEEPING = 8;
@@ -32,33 +40,38 @@ final class PortSpread {
     private volatile int used;
 
     /**
-     * @param ports a power of two
-     * @param workers of this node. Its peers likely have as many, and a port reaches one of them
+     * @param ports the number of source ports, a power of two
+     * @param workers the number of workers on this node; peers probably have as many, and each source port maps to one
+     *     of them
      */
     PortSpread(int ports, int workers) {
         this.ports = ports;
-        // What one worker sends, one worker takes. Several need more ports than they are, as the peer hashes them.
+        // A single worker needs only one port. Several workers need more ports than workers, because the peer assigns
+        // ports to them by hash.
         int shared = workers == 1 ? 1 : Math.max(SHARED_PORTS, Integer.highestOneBit(2 * workers));
         this.portsOfACrowd = Math.min(ports, shared);
         this.used = ports;
     }
 
-    /** Sockets in use now. To be asked once for a batch. */
+    /** Returns the number of sockets currently in use. Read it once per batch. */
     int used() {
         return used;
     }
 
-    /** Number of the socket that a flow's packets leave from, among so many that are {@link #used}. */
+    /** Returns the index of a flow's sending socket, given the number of sockets {@linkplain #used in use}. */
     static int socketOf(int flow, int used) {
         return hash(flow) & used - 1;
     }
 
-    /** Returns a bit for the socket that they would leave from if all were used. Two sockets may share a bit, which is exact enough for a {@link Tally}. */
+    /**
+     * Returns a bit for the socket that the flow would use if all sockets were in use. Two sockets may share a bit,
+     * which is precise enough for a {@link Tally}.
+     */
     long bitOf(int flow) {
         return 1L << socketOf(flow, ports);
     }
 
-    /** Both halves: the lower bits alone may already have chosen the worker. */
+    /** Mixes both halves of the flow hash, because the low bits may already have been used to select the worker. */
     private static int hash(int flow) {
         return flow ^ flow >>> 16;
     }
@@ -72,15 +85,16 @@ final class PortSpread {
         int vote = savedCalls * (isShared ? WORTH_KEEPING : WORTH_SHARING) >= cost ? 1 : -1;
         int before = votes.get();
         int after = Math.clamp((long) before + vote, 0, MAJORITY);
-        // If another worker came between, this vote is lost, and the next one counts.
+        // If another worker voted concurrently, this vote is simply discarded.
         if (votes.compareAndSet(before, after) && after % MAJORITY == 0) {
             used = after == 0 ? ports : portsOfACrowd;
         }
     }
 
     /**
-     * Weighs the calls that shared ports save one worker against all that it carries. Bulk counts in both directions, so the acknowledgements of many streams are no crowd: their ports
-     * choose the workers that send those streams. Worker's thread.
+     * Compares the system calls that port sharing saves one worker with that worker's total load. Bulk traffic counts
+     * in both directions, so the ACKs of many bulk streams do not trigger sharing; their source ports select the peer's
+     * workers that send those streams. Confined to the worker thread.
      */
     final class Tally {
         private int batches;
@@ -89,15 +103,15 @@ final class PortSpread {
 
         private Tally() {}
 
-        /** Notes bytes that were received. */
+        /** Records received bytes. */
         void received(int count) {
             bytes += count;
         }
 
         /**
-         * Notes a batch that was sent.
+         * Records a sent batch.
          *
-         * @param small the {@linkplain #bitOf bits} of its packets that are no super-packets
+         * @param small the {@linkplain #bitOf socket bits} of its non-GSO packets
          */
         void sent(long small, int count) {
             savedCalls += Long.bitCount(small) - Long.bitCount(shared(small));
@@ -110,7 +124,7 @@ final class PortSpread {
             }
         }
 
-        /** Folds the bits of all sockets onto those that a crowd uses. */
+        /** Folds a bit set of all sockets onto the sockets that are used while sharing. */
         private long shared(long sockets) {
             long folded = sockets;
             for (int half = Long.SIZE / 2; half >= portsOfACrowd; half /= 2) {

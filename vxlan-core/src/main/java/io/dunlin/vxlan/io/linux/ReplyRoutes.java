@@ -10,14 +10,16 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Has a host answer by the interface that it was called at, whoever called: "from this address, look up this table", and in the table a default route over the interface. All other routes of the host
- * stay as they are, and so does the way of what it sends from its other addresses.
+ * Sets up policy routing so that replies leave through the interface on which the request arrived, for any client
+ * address. A rule per address selects a table whose default route uses the interface. The host's other routes, and
+ * traffic from its other addresses, are not affected.
  *
- * <p>A UDP server that listens at all addresses answers from none before the kernel has found a way. So whatever no other route leads anywhere, and comes from a port of servers, goes by that table too. What
- * clients there send, from ports that the system chooses, has no way as before.
+ * <p>A UDP server bound to the wildcard address has no source address until the kernel has found a route. A last-resort
+ * rule therefore also selects the table for otherwise unroutable UDP packets from server ports. Packets from ephemeral
+ * ports remain unroutable.
  *
- * @param device the interface's name in the namespace
- * @param addresses the interface's own
+ * @param device the name of the interface in the namespace
+ * @param addresses the addresses of the interface
  */
 public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddress> addresses) {
     // linux/fib_rules.h
@@ -35,22 +37,31 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
     private static final int RT_SCOPE_UNIVERSE = 0;
     private static final int RTN_UNICAST = 1;
 
-    /** Before the main table's, which is 32766. By it the rules are known as ours. */
+    /**
+     * The priority of the source rules, ahead of the main table's 32766. It also identifies the rules that this class
+     * added.
+     */
     private static final int PRIORITY = 31_789;
 
-    /** After the default table's, which is 32767; an address has one of so many places. */
+    /**
+     * The base priority of the UDP server rules, after the default table's 32767. Each address adds an offset below
+     * {@link #PLACES}.
+     */
     private static final int LAST_PRIORITY = 32_768;
 
     private static final int PLACES = 1 << 15;
 
-    /** Up to where Linux's own choice of ports begins ({@code ip_local_port_range}), as two numbers of 16 bits. */
+    /** The ports below Linux's ephemeral range ({@code ip_local_port_range}), encoded as two 16-bit numbers. */
     private static final int SERVER_PORTS =
             ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN ? 32_767 << 16 | 1 : 1 << 16 | 32_767;
 
-    /** Tables are numbered by their interface, above those that people number by hand. */
+    /**
+     * The base to which the interface index is added to get a table ID. It is above the IDs that administrators
+     * typically use.
+     */
     private static final int FIRST_TABLE = 1_789_000_000;
 
-    /** What an address can have left behind, at the most. */
+    /** The maximum number of stale rules to remove per address. */
     private static final int MOST_RULES = 16;
 
     public ReplyRoutes {
@@ -58,9 +69,9 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
     }
 
     /**
-     * Adds rules and routes, in the place of what an interface before left.
+     * Adds the rules and routes, replacing any left by an earlier interface.
      *
-     * @throws IOException if there is no such namespace or interface, or the kernel refuses one
+     * @throws IOException if the namespace or interface does not exist, or the kernel rejects a rule or route
      */
     public void add() throws IOException {
         namespace.call(() -> {
@@ -74,7 +85,7 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
                             .route(Sockaddr.family(address), 0, 0, RTPROT_STATIC, scope, RTN_UNICAST)
                             .attribute(RTA_OIF, index)
                             .attribute(RTA_TABLE, FIRST_TABLE + index);
-                    netlink.exchange("add default route", "for what " + address + " answers, dev " + device);
+                    netlink.exchange("add default route", "for replies from " + address + ", dev " + device);
                     rule(netlink, RTM_NEWRULE, NLM_F_CREATE | NLM_F_EXCL, address)
                             .attribute(FRA_TABLE, FIRST_TABLE + index);
                     netlink.exchange("add rule", "from " + address);
@@ -87,7 +98,7 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
         });
     }
 
-    /** Removes the rules. The routes go with the interface. */
+    /** Removes the rules. The kernel removes the routes together with the interface. */
     public void remove() throws IOException {
         namespace.call(() -> {
             try (var netlink = NetlinkSocket.open()) {

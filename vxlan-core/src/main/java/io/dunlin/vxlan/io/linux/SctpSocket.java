@@ -18,18 +18,22 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SCTP packets that come for one port at one address of the host, without the kernel's SCTP: a raw socket (raw(7)), which needs CAP_NET_RAW. As long as there is one, the kernel refuses no
- * SCTP packet for the address. One thread at a time.
+ * Sends and receives SCTP packets for one local address and port, bypassing the kernel's SCTP stack. It uses a raw
+ * socket (raw(7)), which requires CAP_NET_RAW. While the socket is open, the kernel does not reject any SCTP packet for
+ * the address. Not thread-safe.
  */
 public final class SctpSocket implements Pollable, AutoCloseable {
     private static final int IPPROTO_SCTP = 132;
 
-    /** What the kernel's own SCTP shows of itself. */
+    /** This path exists if the kernel's SCTP stack is loaded. */
     private static final Path KERNELS_OWN = Path.of("/proc/net/sctp");
 
     private static final int MOST_BYTES = 65_535;
 
-    /** What calls work on. A host may have thousands of these sockets, and each thread is in one call at a time. */
+    /**
+     * Buffers for system calls. They are per thread rather than per socket, because a host may have thousands of these
+     * sockets.
+     */
     private static final ThreadLocal<Desk> DESKS = ThreadLocal.withInitial(Desk::new);
 
     private final IpAddress address;
@@ -47,7 +51,7 @@ public final class SctpSocket implements Pollable, AutoCloseable {
             return new MessageArray(family, 0, 1);
         }
 
-        /** Prepares one message of so many bytes. */
+        /** Prepares a single message of the given length. */
         MessageArray messages(boolean isIpv4, int length) {
             MessageArray messages = isIpv4 ? ipv4 : ipv6;
             messages.pieces.set(0, memory.address(), length);
@@ -62,10 +66,11 @@ public final class SctpSocket implements Pollable, AutoCloseable {
     }
 
     /**
-     * Opens one in the network namespace of the calling thread.
+     * Opens a socket in the calling thread's network namespace.
      *
-     * @return null if the host does not have the address
-     * @throws IOException without that privilege, or if the kernel has SCTP of its own, which resets what it does not know
+     * @return the socket, or null if the address is not local
+     * @throws IOException if CAP_NET_RAW is missing, or the kernel's SCTP stack is loaded and would abort associations
+     *     that it does not know
      */
     public static @Nullable SctpSocket open(IpAddress address, int port) throws IOException {
         requireKernelWithout(port);
@@ -93,22 +98,23 @@ public final class SctpSocket implements Pollable, AutoCloseable {
     }
 
     /**
-     * Checks that clients of a port can be served, also later: the kernel may load its SCTP at any time.
+     * Checks that the kernel's SCTP stack is not loaded, so that clients of the port can be served. The kernel may load
+     * it at any time, so repeat the check.
      *
-     * @throws IOException if it has
+     * @throws IOException if the kernel's SCTP stack is loaded
      */
     public static void requireKernelWithout(int port) throws IOException {
         if (Files.exists(KERNELS_OWN)) {
-            throw new IOException("the kernel of this host has SCTP of its own, which would reset the clients of port "
-                    + port + ": let them call another host, or 'modprobe -r sctp'");
+            throw new IOException("this host's kernel has SCTP loaded and would reset the clients of port " + port
+                    + ": use another host, or run 'modprobe -r sctp'");
         }
     }
 
     /**
-     * Takes the next packet.
+     * Receives the next packet without blocking.
      *
-     * @param into gets it, from its SCTP header on, and is ready to be read
-     * @return who sent it; null: none has come
+     * @param into receives the packet, starting with its SCTP header, and is flipped for reading
+     * @return the sender's address, or null if no packet is available
      */
     public @Nullable IpAddress receive(ByteBuffer into) throws LinuxException {
         Desk desk = DESKS.get();
@@ -125,7 +131,7 @@ public final class SctpSocket implements Pollable, AutoCloseable {
         return new IpAddress(messages.peerHigh(0), messages.peerLow(0));
     }
 
-    /** Sends a packet from the address: the buffer's remaining bytes, its SCTP header first. */
+    /** Sends the buffer's remaining bytes, which must start with the SCTP header, from this socket's address. */
     public void send(ByteBuffer packet, IpAddress to) throws LinuxException {
         Desk desk = DESKS.get();
         MessageArray messages = desk.messages(address.isIpv4(), packet.remaining());
@@ -150,7 +156,7 @@ public final class SctpSocket implements Pollable, AutoCloseable {
 
     @Override
     public void signalTo(Signal signal) {
-        // epoll sees the descriptor
+        // not needed: epoll watches the descriptor
     }
 
     @Override

@@ -5,10 +5,13 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Arrays;
 
 /**
- * The sockets that all workers of a node send from, each with a port of its own. Any thread; Linux sends on a UDP socket without taking its lock.
+ * The sending sockets shared by all workers of a node, each bound to its own port. Thread-safe; Linux does not take the
+ * socket lock when sending UDP.
  *
- * <p>A flow's port must not depend on its worker. The port chooses the worker at the other node, and a TUN device hands a flow's answers to the queue that its last packet was written to
- * ({@code tun_flow_update} in drivers/net/tun.c). Two nodes with ports for each worker can so chase a flow from worker to worker for ever, and its packets overtake each other.
+ * <p>A flow's source port must not depend on its worker. The port selects the worker on the peer, and a TUN device
+ * steers a flow's replies to the queue to which its last packet was written ({@code tun_flow_update} in
+ * drivers/net/tun.c). With per-worker ports, two nodes could move a flow between workers indefinitely and reorder its
+ * packets.
  */
 final class SendingSockets {
 
@@ -22,9 +25,9 @@ final class SendingSockets {
     }
 
     /**
-     * Opens all of them, or none. The caller holds them.
+     * Opens all sockets or none. The caller holds the first reference.
      *
-     * @param count a power of two
+     * @param count the number of sockets, a power of two
      */
     static SendingSockets open(IpAddress address, int count, int workers) throws LinuxException {
         var state = new CallState();
@@ -50,12 +53,12 @@ final class SendingSockets {
         return spread;
     }
 
-    /** Keeps them open until one more {@link #release}. */
+    /** Adds a reference, which keeps the sockets open until a matching {@link #release}. */
     synchronized void hold() {
         holders++;
     }
 
-    /** Closes them if the caller was the last to hold them. */
+    /** Releases a reference, and closes the sockets if it was the last one. */
     synchronized void release() {
         if (--holders == 0) {
             Arrays.stream(descriptors).forEach(FileCalls::close);

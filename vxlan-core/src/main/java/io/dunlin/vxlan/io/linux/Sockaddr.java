@@ -5,8 +5,8 @@ import io.dunlin.vxlan.wire.Memory;
 import java.net.InetSocketAddress;
 
 /**
- * {@code struct sockaddr_in} and {@code struct sockaddr_in6} over (memory, offset), without judgement of their content.
- *
+ * Accessors for {@code struct sockaddr_in} and {@code struct sockaddr_in6} at a memory offset. The contents are not
+ * validated.
  * <pre>
  * offset           0             2            4               8              24
  * sockaddr_in      family (host) port (net)   address (net)   zeros to 16
@@ -16,7 +16,7 @@ import java.net.InetSocketAddress;
 final class Sockaddr {
     static final int IPV4_LENGTH = 16;
     static final int IPV6_LENGTH = 28;
-    /** Room for either, a multiple of 8. */
+    /** A size that fits either structure, rounded up to a multiple of 8. */
     static final int ROOM = 32;
 
     private static final int FAMILY = 0;
@@ -34,13 +34,13 @@ final class Sockaddr {
         return family == SocketCalls.AF_INET ? IPV4_LENGTH : IPV6_LENGTH;
     }
 
-    /** Family and port; the rest is left as it is (zeros, in memory just allocated). */
+    /** Writes the family and port. Other fields are left unchanged; they are zero in newly allocated memory. */
     static void put(Memory memory, int offset, int family, int port) {
         memory.hostU16(offset + FAMILY, family);
         memory.u16(offset + PORT, port);
     }
 
-    /** The address alone, of the given family. */
+    /** Writes only the address, in the layout of the given family. */
     static void putAddress(Memory memory, int offset, int family, long high, long low) {
         if (family == SocketCalls.AF_INET) {
             memory.i32(offset + IPV4_ADDRESS, (int) low);
@@ -50,12 +50,12 @@ final class Sockaddr {
         }
     }
 
-    /** As {@link IpAddress#high()}. */
+    /** Returns the high 64 bits of the address, as {@link IpAddress#high()} does. */
     static long high(Memory memory, int offset, int family) {
         return family == SocketCalls.AF_INET ? 0 : memory.i64(offset + IPV6_ADDRESS);
     }
 
-    /** As {@link IpAddress#low()}. */
+    /** Returns the low 64 bits of the address, as {@link IpAddress#low()} does. */
     static long low(Memory memory, int offset, int family) {
         return family == SocketCalls.AF_INET
                 ? IpAddress.IPV4_PREFIX | Integer.toUnsignedLong(memory.i32(offset + IPV4_ADDRESS))
@@ -66,7 +66,7 @@ final class Sockaddr {
         return memory.u16(offset + PORT);
     }
 
-    /** {@code 10.0.0.1:4789}, {@code [fd00::1]:4789}. */
+    /** Formats an address as {@code 10.0.0.1:4789} or {@code [fd00::1]:4789}. */
     static String text(InetSocketAddress address) {
         var ip = IpAddress.of(address.getAddress());
         return (ip.isIpv4() ? ip.toString() : "[" + ip + "]") + ":" + address.getPort();

@@ -6,7 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** Calls on sockets. The constants are those of asm-generic, which x86-64 and aarch64 share. */
+/** Socket system calls. The constants are from asm-generic, which x86-64 and aarch64 share. */
 final class SocketCalls {
     static final int AF_UNIX = 1;
     static final int AF_INET = 2;
@@ -96,7 +96,7 @@ final class SocketCalls {
         return CONNECT.call(state, socket, address.address(), length);
     }
 
-    /** Returns the option's value, or the negative of an errno. */
+    /** Returns the option's value, or the negated errno. */
     static int getsockopt(CallState state, int socket, int level, int option) {
         try (var arena = Arena.ofConfined()) {
             var value = arena.allocate(JAVA_INT);
@@ -106,7 +106,7 @@ final class SocketCalls {
         }
     }
 
-    /** Fills {@code address} with what the socket is bound to. */
+    /** Stores the socket's local address in {@code address}. */
     static int getsockname(CallState state, int socket, MemorySegment address) {
         try (var arena = Arena.ofConfined()) {
             var length = arena.allocateFrom(JAVA_INT, (int) address.byteSize());
@@ -121,16 +121,16 @@ final class SocketCalls {
         }
     }
 
-    /** Has {@link #recv} give up after so many seconds (EAGAIN). */
+    /** Sets the timeout in seconds after which {@link #recv} fails with EAGAIN. */
     static int waitForSeconds(CallState state, int socket, int seconds) {
         try (var arena = Arena.ofConfined()) {
-            var time = arena.allocate(JAVA_LONG, 2); // struct timeval, with microseconds behind
+            var time = arena.allocate(JAVA_LONG, 2); // struct timeval: seconds, then microseconds
             time.set(JAVA_LONG, 0, seconds);
             return SETSOCKOPT.call(state, socket, SOL_SOCKET, SO_RCVTIMEO, time.address(), time.byteSize());
         }
     }
 
-    /** @param program address of a structure sock_fprog */
+    /** @param program the address of a sock_fprog structure */
     static int attachFilter(CallState state, int socket, long program, int bytes) {
         return SETSOCKOPT.call(state, socket, SOL_SOCKET, SO_ATTACH_FILTER, program, bytes);
     }
@@ -143,12 +143,12 @@ final class SocketCalls {
         return RECV.call(state, socket, address, bytes, flags, 0);
     }
 
-    /** @param messages address of {@code count} structures mmsghdr, as {@link MessageArray} holds them */
+    /** @param messages the address of {@code count} mmsghdr structures, as stored by {@link MessageArray} */
     static int sendmmsg(CallState state, int socket, long messages, int count, int flags) {
         return SENDMMSG.callOften(state, socket, messages, count, flags, 0);
     }
 
-    /** Without its timeout, which does not do what it says (recvmmsg(2), "Bugs"). */
+    /** Calls recvmmsg without a timeout, because that parameter does not work as documented (recvmmsg(2), "Bugs"). */
     static int recvmmsg(CallState state, int socket, long messages, int count, int flags) {
         return RECVMMSG.callOften(state, socket, messages, count, flags, NO_TIMEOUT);
     }

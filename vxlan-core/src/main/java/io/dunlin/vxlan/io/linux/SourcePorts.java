@@ -1,22 +1,28 @@
 package io.dunlin.vxlan.io.linux;
 
 /**
- * The ports that sockets of one node try to send from, each once: those of the dynamic range, as RFC 7348 section 5 recommends. Neighbours in the
- * sequence lie far apart, so that routers' hashes of them differ in more than the last bits.
+ * Generates candidate source ports for a node's sockets, without repetition, from the dynamic range that RFC 7348
+ * section 5 recommends. Consecutive ports are far apart, so that routers' hashes of them differ in more than the low
+ * bits.
  */
 final class SourcePorts {
     private static final int FIRST = 49_152;
     private static final int COUNT = 16_384;
 
-    /** Odd, so that the sequence meets all ports; the golden ratio's share of them, so that any part of it is spread evenly. */
+    /**
+     * The stride. It is odd so that the sequence visits every port, and is the range divided by the golden ratio so
+     * that any subsequence is evenly spread.
+     */
     private static final int STEP = 10_125;
 
-    /** Ports tried before the kernel is left to choose. */
+    /** The number of ports to try before letting the kernel choose. */
     private static final int MOST_TRIES = 1024;
 
     private int tried;
 
-    /** The next port to try; 0, any, once so many were taken that the kernel finds one sooner. */
+    /**
+     * Returns the next port to try, or 0 (any port) after so many attempts that it is faster to let the kernel choose.
+     */
     int next() {
         return tried == MOST_TRIES ? 0 : FIRST + tried++ * STEP % COUNT;
     }

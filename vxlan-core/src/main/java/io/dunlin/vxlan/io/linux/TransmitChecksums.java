@@ -8,11 +8,12 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Turns off that an interface completes checksums on sending, as {@code ethtool -K DEVICE tx off} does, so that the kernel completes them
- * before: for interfaces that promise it and never do.
+ * Disables transmit checksum offload on an interface, like {@code ethtool -K DEVICE tx off}, so that the kernel
+ * computes checksums itself. This is needed for interfaces that advertise the offload but never perform it.
  *
- * <p>A veth is one. Its packets stay in memory, so it leaves TCP's and UDP's sums half done, also within the kernel's own VXLAN frames; a
- * peer in user space then receives packets with a wrong checksum. Nodes finish them by themselves (docs/adr/0007); other programs may not.
+ * <p>A veth is such an interface. Its packets stay in memory, so it leaves TCP and UDP checksums partial, even inside
+ * the kernel's VXLAN frames, and a user-space peer receives packets with invalid checksums. Dunlin nodes complete them
+ * (docs/adr/0007), but other programs may not.
  */
 public final class TransmitChecksums {
     /** linux/sockios.h. */
@@ -31,15 +32,16 @@ public final class TransmitChecksums {
     private TransmitChecksums() {}
 
     /**
-     * Turns it off for {@code device} of the calling thread's namespace; segmentation by the interface goes with it.
+     * Disables the offload for {@code device} in the calling thread's namespace. This also disables segmentation
+     * offload.
      *
-     * @throws IllegalArgumentException the name is no interface's
-     * @throws LinuxException there is no such interface, or the privilege (CAP_NET_ADMIN) is missing
+     * @throws IllegalArgumentException if the name is not a valid interface name
+     * @throws LinuxException if the interface does not exist, or CAP_NET_ADMIN is missing
      */
     public static void turnOff(String device) throws LinuxException {
         byte[] name = device.getBytes(StandardCharsets.US_ASCII);
         if (name.length == 0 || name.length >= IFREQ_NAME) {
-            throw new IllegalArgumentException("not a device's name: \"" + device + "\" (1 to 15 characters)");
+            throw new IllegalArgumentException("invalid device name \"" + device + "\": expected 1 to 15 characters");
         }
         var state = new CallState();
         int socket = LinuxException.check(

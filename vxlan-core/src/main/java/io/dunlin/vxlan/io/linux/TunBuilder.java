@@ -10,27 +10,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what a {@link TunDevice} is to be, and opens it: all of it, or nothing. Arguments are checked as they are given. Used by one
- * thread.
+ * Configures and opens a {@link TunDevice}. Opening either succeeds completely or leaves nothing behind. Each setter
+ * validates its arguments. Not thread-safe.
  */
 public final class TunBuilder {
-    /** The kernel's IFNAMSIZ, less the closing zero. */
+    /** The kernel's IFNAMSIZ, minus the terminating NUL. */
     private static final int MAX_NAME = 15;
-    /** Least an IPv4 host must take in one piece (RFC 791), and the kernel's own limit. */
+    /** The minimum IPv4 MTU (RFC 791), which is also the kernel's lower limit. */
     private static final int MIN_MTU = 68;
-    /** Below it the kernel takes IPv6 off the interface (RFC 8200 section 5). */
+    /** The kernel disables IPv6 on an interface with a lower MTU (RFC 8200 section 5). */
     private static final int MIN_IPV6_MTU = 1280;
 
     private static final int MAX_MTU = 65_535;
 
-    /** Payload of the largest UDP datagram over IPv4. */
+    /** The maximum UDP payload over IPv4, in bytes. */
     private static final int MAX_DATAGRAM = 65_507;
-    /** IPv4 (20), and TCP with timestamps (32). */
+    /** The length of an IPv4 header (20) plus a TCP header with timestamps (32). */
     private static final int TYPICAL_HEADERS = 52;
-    /** What the kernel takes off gso_max_size for headers that it may have to add: MAX_TCP_HEADER + 1 (sk_dst_gso_max_size in its net/core/sock.c). */
+    /**
+     * The bytes that the kernel subtracts from gso_max_size for headers: MAX_TCP_HEADER + 1 (sk_dst_gso_max_size in
+     * net/core/sock.c).
+     */
     private static final int KERNEL_HEADROOM = 321;
 
-    /** The name until it is moved; the kernel puts the first free number for %d. */
+    /** The device's temporary name until it is moved. The kernel replaces %d with the first free number. */
     private static final String CREATED_AS = "dunlin%d";
 
     private record Address(IpAddress address, int prefixLength) {}
@@ -58,22 +61,22 @@ public final class TunBuilder {
             legal &= c > ' ' && c < 127 && c != '/' && c != ':' && c != '%';
         }
         if (!legal) {
-            throw new IllegalArgumentException("not a device's name: \"" + name + "\" (1 to " + MAX_NAME
-                    + " printable ASCII characters, no space, '/', ':' or '%')");
+            throw new IllegalArgumentException("invalid device name \"" + name + "\": expected 1 to " + MAX_NAME
+                    + " printable ASCII characters other than space, '/', ':' and '%'");
         }
         this.name = name;
     }
 
-    /** Where the device is to be; the calling thread's namespace unless said. */
+    /** Sets the device's network namespace. The default is the calling thread's namespace. */
     public TunBuilder namespace(NetworkNamespace namespace) {
         this.namespace = namespace;
         return this;
     }
 
     /**
-     * Sets the largest packet; 1500 bytes unless said.
+     * Sets the MTU. The default is 1500 bytes.
      *
-     * @param bytes 68 to 65,535, from 1280 with IPv6 addresses
+     * @param bytes 68 to 65,535, and at least 1280 if the device has IPv6 addresses
      */
     public TunBuilder mtu(int bytes) {
         if (bytes < MIN_MTU || bytes > MAX_MTU) {
@@ -83,55 +86,61 @@ public final class TunBuilder {
         return this;
     }
 
-    /** Sets what a packet of the largest size has around it in a UDP datagram, by which super-packets are limited; 22 bytes unless said. */
+    /**
+     * Sets the encapsulation overhead of a full-size packet inside a UDP datagram, from which the GSO size limit is
+     * derived. The default is 22 bytes.
+     */
     public TunBuilder encapsulation(int bytes) {
         this.encapsulation = bytes;
         return this;
     }
 
     /**
-     * Sets how many packets wait in the kernel for the worker before more are dropped; 1000 unless said. More absorbs longer bursts and
-     * pauses, and lets a queue's delay grow.
+     * Sets how many packets the kernel queues for the worker before it drops further packets. The default is 1000. A
+     * longer queue absorbs longer bursts and pauses, but can increase latency.
      *
-     * @param packets 1 to 100,000
+     * @param packets the queue length, 1 to 100,000
      */
     public TunBuilder txQueueLength(int packets) {
         if (packets < 1 || packets > 100_000) {
-            throw new IllegalArgumentException("queue of " + packets + " packets: allowed are 1 to 100000");
+            throw new IllegalArgumentException("queue of " + packets + " packets: expected 1 to 100000");
         }
         this.txQueueLength = packets;
         return this;
     }
 
     /**
-     * Sets how many queues the device has, for as many workers; 1 unless said.
+     * Sets the number of device queues, one per worker. The default is 1.
      *
-     * @param count 1 to 256, the kernel's limit
+     * @param count the number of queues, from 1 to the kernel's limit of 256
      */
     public TunBuilder queues(int count) {
         if (count < 1 || count > 256) {
-            throw new IllegalArgumentException(count + " queues: allowed are 1 to 256");
+            throw new IllegalArgumentException(count + " queues: expected 1 to 256");
         }
         this.queues = count;
         return this;
     }
 
-    /** Leaves the device down, for somebody who is to move and configure it. It takes no routes then. */
+    /** Leaves the device down, so that another program can move and configure it. Routes are not added in that case. */
     public TunBuilder down() {
         this.isDown = true;
         return this;
     }
 
-    /** Sets the offloads to ask the kernel for; all unless said. It may grant less ({@link TunDevice#offloads}). */
+    /**
+     * Sets the offloads to request. The default is all of them. The kernel may support fewer (see
+     * {@link TunDevice#offloads}).
+     */
     public TunBuilder offloads(TunDevice.Offloads offloads) {
         this.offloads = offloads;
         return this;
     }
 
     /**
-     * Adds an address of the interface, with its network, to which it makes a route.
+     * Adds an interface address. The kernel also adds a route to its subnet.
      *
-     * @param prefixLength bits of the network, up to 32 or 128
+     * @param prefixLength the subnet's prefix length, up to 32 for IPv4 or 128 for IPv6
      */
     public TunBuilder address(IpAddress address, int prefixLength) {
         requirePrefix(address, prefixLength);
@@ -139,29 +148,32 @@ public final class TunBuilder {
         return this;
     }
 
-    /** Adds a route to a network whose hosts answer on the device itself. */
+    /** Adds an on-link route through the device. */
     public TunBuilder route(IpAddress destination, int prefixLength) {
         requireNetwork(destination, prefixLength);
         routes.add(new Route(destination, prefixLength, null));
         return this;
     }
 
-    /** Adds a route by way of {@code gateway}, which is in a network of one of the addresses. {@code 0.0.0.0/0} is the default route. */
+    /**
+     * Adds a route via {@code gateway}, which must be in the subnet of one of the device's addresses. {@code 0.0.0.0/0}
+     * is the default route.
+     */
     public TunBuilder route(IpAddress destination, int prefixLength, IpAddress gateway) {
         requireNetwork(destination, prefixLength);
         if (destination.isIpv4() != gateway.isIpv4()) {
-            throw new IllegalArgumentException(
-                    "route to " + destination + "/" + prefixLength + " via " + gateway + ": not of one family");
+            throw new IllegalArgumentException("route to " + destination + "/" + prefixLength + " via " + gateway
+                    + ": the destination and the gateway must have the same address family");
         }
         routes.add(new Route(destination, prefixLength, gateway));
         return this;
     }
 
     /**
-     * Creates the device, configures it and sets it up, unless it is to stay {@link #down}.
+     * Creates and configures the device, and brings it up unless {@link #down} was called.
      *
-     * @throws IllegalArgumentException an MTU too small for IPv6
-     * @throws LinuxException the step that failed; no device is left
+     * @throws IllegalArgumentException if the MTU is too small for IPv6
+     * @throws LinuxException if a step fails; the device is then removed
      */
     public TunDevice open() throws IOException {
         for (var address : addresses) {
@@ -173,7 +185,7 @@ public final class TunBuilder {
         if (namespace.equals(NetworkNamespace.current())) {
             return configured(TunDevice.create(name, name, namespace, offloads, queues), this::configure);
         }
-        namespace.call(() -> true); // says what is wrong with the namespace before anything is made
+        namespace.call(() -> true); // reports an unusable namespace before anything is created
         return configured(TunDevice.create(CREATED_AS, name, namespace, offloads, queues), device -> {
             try (var netlink = NetlinkSocket.open()) {
                 Link.named(netlink, device.createdAs()).moveTo(namespace, name);
@@ -194,12 +206,12 @@ public final class TunBuilder {
             step.apply(device);
             return device;
         } catch (Throwable t) {
-            device.close(); // the kernel takes it away with its last descriptor, wherever it is by now
+            device.close(); // the kernel deletes the device with its last descriptor, in whichever namespace it is
             throw t;
         }
     }
 
-    /** In the device's namespace. */
+    /** Configures the device. Must run in the device's namespace. */
     private void configure(TunDevice device) throws LinuxException {
         try (var netlink = NetlinkSocket.open()) {
             var link = Link.named(netlink, device.name());
@@ -220,7 +232,7 @@ public final class TunBuilder {
                 return;
             }
             link.setUp();
-            for (var route : routes) { // the kernel takes no route over a device that is down
+            for (var route : routes) { // the kernel rejects routes through a device that is down
                 link.addRoute(route.destination, route.prefixLength, route.gateway);
             }
             for (var address : addresses) {
@@ -232,20 +244,20 @@ public final class TunBuilder {
     }
 
     /**
-     * Has the kernel keep IPv6 addresses, as it does IPv4's, while a workload has its device down. Where /proc/sys is read-only, as in some
-     * containers, it does without.
+     * Makes the kernel keep IPv6 addresses while a workload has the device down, as it does for IPv4. Skipped if
+     * /proc/sys is read-only, as in some containers.
      */
     private void keepIpv6Addresses() {
         try {
             Files.writeString(Path.of("/proc/sys/net/ipv6/conf", name, "keep_addr_on_down"), "1");
         } catch (IOException _) {
-            // no reason not to start
+            // best effort: the device works without this setting
         }
     }
 
     /**
-     * Bytes of the largest super-packet whose segments, each with its own headers and an encapsulation before it, still fit one call with
-     * UDP_SEGMENT: a few more would cost a second call for the rest.
+     * Returns the size in bytes of the largest GSO packet whose encapsulated segments still fit in one UDP_SEGMENT
+     * call. A slightly larger packet would need a second call.
      */
     private int largestSuperPacket() {
         int segments = MAX_DATAGRAM / (mtu + encapsulation);
@@ -264,10 +276,10 @@ public final class TunBuilder {
         int hostBits = address.bits() - prefixLength;
         long lowMask = hostBits >= 64 ? -1 : (1L << hostBits) - 1;
         long highMask = hostBits <= 64 ? 0 : hostBits == 128 ? -1 : (1L << (hostBits - 64)) - 1;
-        // An IPv4 address has its prefix ::ffff above its 32 bits, and at most 32 bits are looked at.
+        // An IPv4 address is stored with the ::ffff prefix, but the masks then cover at most its low 32 bits.
         if ((address.low() & lowMask) != 0 || (address.high() & highMask) != 0) {
             throw new IllegalArgumentException(
-                    "route to " + address + "/" + prefixLength + ": the address has bits beyond the prefix");
+                    "route to " + address + "/" + prefixLength + ": the address has bits set beyond the prefix");
         }
     }
 }

@@ -19,18 +19,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A TUN device of the Linux kernel: what a workload in the device's network namespace sends is received here, and the other way round.
- * The device lives as long as this object is open.
+ * A Linux TUN device, which exchanges packets with the workload in the device's network namespace. The device exists as
+ * long as this object is open.
  *
- * <p>It is created in the caller's namespace, under a name the kernel picks, and moved to its own: an open descriptor keeps the namespace
- * alive that it was opened in, and a workload's must be free to end (docs/adr/0006). When it does, the kernel destroys the device, and
+ * <p>The device is created in the caller's namespace under a kernel-assigned name, and then moved to the target
+ * namespace. The reason is that an open descriptor pins the namespace in which it was opened, and the workload's
+ * namespace must remain deletable (docs/adr/0006). When that namespace is deleted, the kernel destroys the device and
  * {@link #receive} fails.
  *
- * <p><b>Offloads.</b> Where the kernel can ({@link Offloads}), it hands over TCP and UDP super-packets and leaves checksums to the reader, and
- * takes the same. Super-packets and partial checksums are only there where the device says that it {@linkplain #takesSuperPackets
- * takes} them.
+ * <p><b>Offloads.</b> If the kernel supports them ({@link Offloads}), TCP and UDP GSO packets and partial checksums are
+ * passed in both directions. They occur only if the device reports that it {@linkplain #takesSuperPackets accepts}
+ * them.
  *
- * <p>Built by any thread ({@link #named}), then used by the worker alone. Nothing is allocated after opening.
+ * <p>Any thread may build the device ({@link #named}); afterwards it is confined to the worker. Nothing is allocated
+ * after opening.
  */
 public final class TunDevice implements PacketDevice {
     static final String CLONE_DEVICE = "/dev/net/tun";
@@ -38,37 +40,38 @@ public final class TunDevice implements PacketDevice {
     // linux/if_tun.h
     private static final long TUNSETIFF = 0x400454ca; // _IOW('T', 202, int), the same number on x86-64 and aarch64
     private static final short IFF_TUN = 0x0001;
-    /** Several descriptors, each of which gets the flows it sends packets of. */
+    /** Allows several descriptors. Each receives the flows for which it has written packets. */
     private static final short IFF_MULTI_QUEUE = 0x0100;
 
     private static final short IFF_NO_PI = 0x1000;
     private static final short IFF_VNET_HDR = 0x4000;
-    /** Refuse a name that exists: TUNSETIFF would attach to a persistent device of that name without a word. */
+    /** Fails if the name exists. Without this flag, TUNSETIFF silently attaches to a persistent device of that name. */
     private static final short IFF_TUN_EXCL = (short) 0x8000;
 
     private static final long TUNGETFEATURES = 0x800454cfL; // _IOR('T', 207, unsigned int)
-    private static final long TUNSETOFFLOAD = 0x400454d0; // _IOW('T', 208, unsigned int), its argument not a pointer
+    // _IOW('T', 208, unsigned int); the argument is a value, not a pointer
+    private static final long TUNSETOFFLOAD = 0x400454d0;
     private static final long TUNGETIFF = 0x800454d2L; // _IOR('T', 210, unsigned int)
     private static final int TUN_F_CSUM = 0x01;
     private static final int TUN_F_TSO4 = 0x02;
     private static final int TUN_F_TSO6 = 0x04;
     private static final int TUN_F_TSO_ECN = 0x08;
-    /** Since Linux 6.2; the kernel takes both or none. */
+    /** UDP segmentation offload, available since Linux 6.2. The kernel requires both flags or neither. */
     private static final int TUN_F_USO4_USO6 = 0x20 | 0x40;
 
     private static final int TSO = TUN_F_CSUM | TUN_F_TSO4 | TUN_F_TSO6 | TUN_F_TSO_ECN;
 
-    // struct ifreq, 64-bit: name (16), flags (2), up to 40
+    // struct ifreq, 64-bit: name (16), flags (2), padded to 40 bytes
     private static final int IFREQ_SIZE = 40;
     private static final int IFREQ_FLAGS = 16;
 
-    /** What a device leaves to its reader, and takes from it. */
+    /** The offloads that a device uses in both directions. */
     public enum Offloads {
-        /** The kernel cuts and sums everything itself. */
+        /** No offloads: the kernel segments packets and computes checksums itself. */
         NONE("none"),
-        /** TCP super-packets and partial checksums. */
+        /** TCP segmentation offload (TSO) and partial checksums. */
         TCP("checksums, TCP segmentation"),
-        /** UDP super-packets too; Linux 6.2. */
+        /** TCP offloads plus UDP segmentation offload (USO), which requires Linux 6.2. */
         TCP_AND_UDP("checksums, TCP and UDP segmentation");
 
         private final String description;
@@ -77,7 +80,7 @@ public final class TunDevice implements PacketDevice {
             this.description = description;
         }
 
-        /** For people. */
+        /** Returns a human-readable description. */
         public String description() {
             return description;
         }
@@ -87,7 +90,7 @@ public final class TunDevice implements PacketDevice {
     private final String createdAs;
     private final String name;
     private final NetworkNamespace namespace;
-    /** Whether each packet has a {@link VirtioNetHeader} before it. */
+    /** Whether each packet is preceded by a {@link VirtioNetHeader}. */
     private final boolean headers;
 
     private final Offloads offloads;
@@ -97,7 +100,7 @@ public final class TunDevice implements PacketDevice {
 
     private int descriptor;
 
-    /** Of the first queue: all of them. */
+    /** All queues of the device if this is its first queue; otherwise only this queue. */
     private TunDevice[] queues = {this};
 
     private TunDevice(
@@ -118,23 +121,23 @@ public final class TunDevice implements PacketDevice {
     }
 
     /**
-     * Begins to describe a device.
+     * Returns a builder for a device with the given name.
      *
-     * @param name 1 to 15 printable ASCII characters, no {@code /}, {@code :} or {@code %}
-     * @throws IllegalArgumentException it is not such a name
+     * @param name 1 to 15 printable ASCII characters other than {@code /}, {@code :} and {@code %}
+     * @throws IllegalArgumentException if the name is invalid
      */
     public static TunBuilder named(String name) {
         return new TunBuilder(name);
     }
 
     /**
-     * Creates the device in the calling thread's namespace, without any configuration, down. Undone by {@link #close}.
+     * Creates the device in the calling thread's namespace, unconfigured and down. {@link #close} deletes it.
      *
-     * @param createAs its name there; {@code %d} in it is a number the kernel picks
-     * @param name the one it will have
-     * @param namespace the one it will be in
-     * @param wanted the offloads to ask for; what the kernel lacks is left out
-     * @param queues how many; the device that is returned owns them
+     * @param createAs the initial name, in which the kernel replaces {@code %d} with a number
+     * @param name the final name
+     * @param namespace the final namespace
+     * @param wanted the offloads to request; those that the kernel lacks are omitted
+     * @param queues the number of queues, which the returned device owns
      */
     static TunDevice create(String createAs, String name, NetworkNamespace namespace, Offloads wanted, int queues)
             throws LinuxException {
@@ -174,17 +177,19 @@ public final class TunDevice implements PacketDevice {
     }
 
     /**
-     * Two devices with all offloads and no interfaces: what one sends, the other receives. They need no privilege, and take the same way
-     * through this class as those of the kernel do.
+     * Returns two back-to-back devices with all offloads and no network interfaces: each receives what the other sends.
+     * They need no privileges, and use the same code paths in this class as real TUN devices.
      */
     public static List<TunDevice> cable() throws LinuxException {
         return cable(false);
     }
 
     /**
-     * The same, also for a warm-up.
+     * Returns two back-to-back devices like {@link #cable()}, optionally with BIG TCP so that JIT warm-up covers that
+     * path.
      *
-     * @param takesBig whether super-packets that were joined are written as packets beyond 64 KiB, as to Linux 6.3. A batch receives their beginning alone
+     * @param takesBig whether coalesced packets are merged into packets larger than 64 KiB, as on Linux 6.3 and later;
+     *     the receiving batch truncates them
      */
     public static List<TunDevice> cable(boolean takesBig) throws LinuxException {
         var sockets = new int[2];
@@ -225,9 +230,9 @@ public final class TunDevice implements PacketDevice {
     }
 
     /**
-     * Asks the kernel for the name that the device has now, wherever somebody moved it.
+     * Returns the device's current interface name, even if the device has been moved or renamed.
      *
-     * @throws LinuxException EBADFD: the device is gone
+     * @throws LinuxException with EBADFD if the device no longer exists
      */
     public String interfaceName() throws LinuxException {
         try (var arena = Arena.ofConfined()) {
@@ -238,12 +243,12 @@ public final class TunDevice implements PacketDevice {
         }
     }
 
-    /** The name it got when it was created. */
+    /** Returns the name that the device had when it was created. */
     String createdAs() {
         return createdAs;
     }
 
-    /** What the kernel granted. */
+    /** Returns the offloads that the kernel enabled. */
     public Offloads offloads() {
         return offloads;
     }
@@ -255,7 +260,7 @@ public final class TunDevice implements PacketDevice {
 
     @Override
     public PacketDevice queue(int number) {
-        // No branch: a warm-up has devices with one queue, and the compiler would bet on that.
+        // Branch-free, because warm-up uses single-queue devices and the JIT would speculate on that.
         return queues[Math.min(number, queues.length - 1)];
     }
 
@@ -273,7 +278,7 @@ public final class TunDevice implements PacketDevice {
         return offloads != Offloads.NONE;
     }
 
-    /** Where the device is. */
+    /** Returns the device's network namespace. */
     public NetworkNamespace namespace() {
         return namespace;
     }
@@ -283,23 +288,23 @@ public final class TunDevice implements PacketDevice {
         return descriptor;
     }
 
-    /** Never asked: the descriptor tells. */
+    /** Never called, because readiness is reported through the descriptor. */
     @Override
     public boolean isReady() {
         return true;
     }
 
-    /** Not needed: the descriptor tells. */
+    /** Does nothing, because readiness is reported through the descriptor. */
     @Override
     public void signalTo(Signal signal) {}
 
     /**
      * {@inheritDoc}
      *
-     * <p>The batch's {@linkplain PacketBatch#room room} is to be the device's MTU at least: the kernel cuts what does not fit without
-     * saying so, and the packet's own length field is what tells later.
+     * <p>The batch's {@linkplain PacketBatch#room maximum packet size} must be at least the device's MTU. The kernel
+     * silently truncates larger packets, which is only detected later from the IP length field.
      *
-     * @throws LinuxException EBADFD: the device is gone, as when the workload deletes it
+     * @throws LinuxException with EBADFD if the device no longer exists, for example because the workload deleted it
      */
     @Override
     public int receive(PacketBatch batch) throws IOException {
@@ -311,7 +316,7 @@ public final class TunDevice implements PacketDevice {
             int bytes = FileCalls.readUnchecked(descriptor, address, before + batch.room());
             if (bytes < 0) {
                 if (count > 0) {
-                    break; // most often there is nothing more; the next call finds out
+                    break; // usually the queue is just empty; the next call reports a real error
                 }
                 bytes = FileCalls.read(state, descriptor, address, before + batch.room());
             }

@@ -8,9 +8,15 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
 
-/** Writes packets of a batch to a {@link TunDevice}, gathered from where their pieces lie. Belongs to the thread that sends; allocates nothing. */
+/**
+ * Writes the packets of a batch to a {@link TunDevice} using gather I/O. Confined to the sending thread. Does not
+ * allocate.
+ */
 final class TunWriter {
-    /** After a big packet was refused, so many go in their parts: the attempt costs the kernel a search for large pages. */
+    /**
+     * The number of BIG TCP attempts to skip after the kernel rejects one, because each attempt makes it search for
+     * high-order pages.
+     */
     private static final int PAUSE = 64;
 
     private final CallState state = new CallState();
@@ -19,22 +25,22 @@ final class TunWriter {
     private final BigTcp big = new BigTcp();
     private final IovecArray pieces = new IovecArray(BigTcp.MOST_PIECES);
 
-    /** The header of a packet that is gathered from pieces with none before them. */
+    /** An all-zero virtio-net header, for segments that have no headroom for their own. */
     private final Memory plainHeader = Memory.allocate(VirtioNetHeader.LENGTH);
 
     private int descriptor;
     private int pause;
 
     /**
-     * @param headers whether each packet has a {@link VirtioNetHeader} before it
-     * @param takesBig whether the reader takes {@link BigTcp}
+     * @param headers whether each packet is preceded by a {@link VirtioNetHeader}
+     * @param takesBig whether the kernel accepts {@link BigTcp} packets
      */
     TunWriter(boolean headers, boolean takesBig) {
         this.headers = headers;
         this.takesBig = takesBig;
     }
 
-    /** Drops what the device does not take. */
+    /** Writes the packets, and marks those that the device rejects as dropped. */
     void send(int device, PacketBatch batch, int from, int to) {
         descriptor = device;
         for (int i = from; i < to; i++) {
@@ -48,7 +54,10 @@ final class TunWriter {
         }
     }
 
-    /** Returns whether the packet has left as a part of a big one. The kernel refuses that where it finds no large pages for it. */
+    /**
+     * Returns whether the packet was sent as part of a BIG TCP packet. The kernel rejects those if it cannot allocate
+     * high-order pages.
+     */
     private boolean sendBig(PacketBatch batch, int i, int to) {
         if (big.hasSent(i)) {
             return true;
@@ -116,7 +125,7 @@ final class TunWriter {
         }
     }
 
-    /** A super-packet that was cut because the device takes none. */
+    /** Writes the segments of a GSO packet that was segmented because the device does not accept GSO. */
     private void sendSegments(PacketBatch batch, int i) {
         long memory = batch.memory().address();
         for (int k = 0; k < batch.segments(i); k++) {

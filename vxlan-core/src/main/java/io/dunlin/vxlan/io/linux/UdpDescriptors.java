@@ -8,23 +8,30 @@ import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
 import java.net.InetSocketAddress;
 
-/** Opens the descriptors of a {@link LinuxUdpSocket}: kernel UDP sockets with the options an outer header asks for. */
+/** Opens the kernel UDP sockets of a {@link LinuxUdpSocket} and sets the options required for the outer header. */
 final class UdpDescriptors {
-    /** Bytes asked for in each direction: some 10 ms at 10 Gbit/s. The kernel grants what {@code net.core.[rw]mem_max} allows if that is less. */
+    /**
+     * The requested buffer size in each direction: about 10 ms of traffic at 10 Gbit/s. The kernel may cap it at
+     * {@code net.core.[rw]mem_max}.
+     */
     private static final int BUFFER = 16 << 20;
 
-    /** TTL and hop limit of the outer header: what RFC 1700 recommends, whatever {@code net.ipv4.ip_default_ttl} says. */
+    /**
+     * The TTL or hop limit of the outer header, as recommended by RFC 1700, regardless of
+     * {@code net.ipv4.ip_default_ttl}.
+     */
     private static final int OUTER_TTL = 64;
 
-    /** Nothing is sent there. */
+    /** A placeholder port for connect(2). Nothing is sent to it. */
     private static final int DISCARD_PORT = 9;
 
     private UdpDescriptors() {}
 
     /**
-     * A socket that datagrams of the data-path port arrive at.
+     * Opens a socket that receives on the data-path port.
      *
-     * @param joining whether it shares the port with one that {@linkplain #share shares} it; without, a port in use is an error
+     * @param joining whether to bind to a port that another socket {@linkplain #share shares}; if false, a port in use
+     *     is an error
      */
     static int openReceiving(CallState state, IpAddress address, int port, boolean joining) throws LinuxException {
         int socket = open(state, address, port, joining);
@@ -35,9 +42,8 @@ final class UdpDescriptors {
                 setsockopt(state, socket, IPPROTO_IP, IP_RECVTOS, 1);
             } else {
                 setsockopt(state, socket, IPPROTO_IPV6, IPV6_RECVTCLASS, 1);
-                // RFC 7348 section 5: a VXLAN datagram without a UDP checksum must be accepted; over IPv6 only on
-                // request (RFC 6935).
-                // Kernels before 3.16 lack the option, and drop such datagrams.
+                // RFC 7348 section 5 requires accepting VXLAN datagrams without a UDP checksum. Over IPv6 that is
+                // opt-in (RFC 6935). Kernels before 3.16 lack the option and drop such datagrams.
                 setsockopt(state, socket, IPPROTO_UDP, UDP_NO_CHECK6_RX, 1);
             }
             return socket;
@@ -48,10 +54,12 @@ final class UdpDescriptors {
     }
 
     /**
-     * A socket that only sends, from the first of {@code ports} that is free. Nobody reads what strays to it, so it keeps next to nothing.
+     * Opens a send-only socket bound to the first free port from {@code ports}. Its receive buffer is minimal because
+     * it is never read.
      *
-     * <p>Without IP_RECVERR the kernel says that a datagram was sent which the interface's full queue has dropped ({@code udp_send_skb} in net/ipv4/udp.c).
-     * With it an ICMP error about an earlier datagram also fails the next call, once; {@link LibcFunction#callOften} calls again.
+     * <p>Without IP_RECVERR, the kernel reports success for a datagram that a full interface queue dropped
+     * ({@code udp_send_skb} in net/ipv4/udp.c). With it, an ICMP error for an earlier datagram also makes the next call
+     * fail once; {@link LibcFunction#callOften} then retries.
      */
     static int openSending(CallState state, IpAddress address, SourcePorts ports) throws LinuxException {
         int socket = openAtAny(state, address, ports);
@@ -70,17 +78,20 @@ final class UdpDescriptors {
         }
     }
 
-    /** Lets the kernel join received datagrams (UDP_GRO); false where it cannot. */
+    /** Enables coalescing of received datagrams (UDP_GRO), and returns false if the kernel does not support it. */
     static boolean joinReceived(CallState state, int socket) {
         return setsockopt(state, socket, IPPROTO_UDP, UDP_GRO, 1) == 0;
     }
 
-    /** Whether the kernel can cut what is sent (UDP_SEGMENT). Sets nothing: each message says its own size. */
+    /**
+     * Returns whether the kernel supports UDP_SEGMENT. No segment size is set here, because each message specifies its
+     * own.
+     */
     static boolean canCut(CallState state, int socket) {
         return setsockopt(state, socket, IPPROTO_UDP, UDP_SEGMENT, 0) == 0;
     }
 
-    /** Address and port the socket is bound to. */
+    /** Returns the address and port to which the socket is bound. */
     static InetSocketAddress localAddress(CallState state, int socket, IpAddress address) throws LinuxException {
         try (var arena = Arena.ofConfined()) {
             var name = Memory.of(arena.allocate(Sockaddr.ROOM, 8));
@@ -90,8 +101,8 @@ final class UdpDescriptors {
     }
 
     /**
-     * The largest IP packet that the kernel takes for a host: that of the route, or what a router on the way said (ip(7), IP_MTU). It wants a socket that
-     * is connected to there.
+     * Returns the path MTU to a host: the route's MTU, or a lower value reported by a router (ip(7), IP_MTU). The query
+     * needs a connected socket.
      */
     static int pathMtu(CallState state, IpAddress from, IpAddress to) throws LinuxException {
         int socket = open(state, from, 0, false);
@@ -111,8 +122,9 @@ final class UdpDescriptors {
     }
 
     /**
-     * Lets others of this user share the socket's port from now on; datagrams are spread over them by a hash of their addresses and
-     * ports. To be called after it was bound: asked for before, the kernel would not say that the port is another program's.
+     * Lets other sockets of the same user bind to this socket's port (SO_REUSEPORT). Datagrams are distributed by a
+     * hash of addresses and ports. Call this after binding the first socket; otherwise bind would not report that
+     * another program uses the port.
      */
     static void share(CallState state, int socket, String text) throws LinuxException {
         set(state, socket, SOL_SOCKET, SO_REUSEPORT, 1, text);
@@ -136,9 +148,8 @@ final class UdpDescriptors {
         int family = Sockaddr.family(address);
         int socket = check(socket(state, family, SOCK_DGRAM | SOCK_CLOEXEC, IPPROTO_UDP), "socket", text);
         try (var arena = Arena.ofConfined()) {
-            // DF: a router that cannot pass the datagram shall say so, and the kernel then refuses the next (EMSGSIZE),
-            // rather than
-            // fragments be lost one by one (RFC 7348 section 4.3).
+            // Set DF, so that a router reports an oversized datagram and the kernel rejects further ones (EMSGSIZE),
+            // instead of fragments being lost silently (RFC 7348 section 4.3).
             if (family == AF_INET) {
                 set(state, socket, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_DO, text);
                 set(state, socket, IPPROTO_IP, IP_TTL, OUTER_TTL, text);
@@ -166,7 +177,10 @@ final class UdpDescriptors {
         check(setsockopt(state, socket, level, option, value), "setsockopt", text);
     }
 
-    /** A smaller buffer than asked for loses packets earlier, which is counted; it is no reason not to start. */
+    /**
+     * Enlarges a socket buffer on a best-effort basis. A smaller buffer only causes earlier packet loss, which is
+     * counted.
+     */
     static void enlarge(CallState state, int socket, int force, int plain) {
         if (setsockopt(state, socket, SOL_SOCKET, force, BUFFER) < 0) {
             setsockopt(state, socket, SOL_SOCKET, plain, BUFFER);

@@ -7,15 +7,19 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.VxlanHeader;
 
 /**
- * Tells joined datagrams from one that was never cut. Linux reports a segment size for both (UDP_GRO): its VXLAN device sends a UDP super-packet
- * over a veth whole, and the size is then that of the inner datagrams ({@code udp_cmsg_recv} in include/linux/udp.h looks at SKB_GSO_UDP_L4 alone).
+ * Distinguishes coalesced datagrams from a single frame that was never segmented. Linux reports a UDP_GRO segment size
+ * for both: its VXLAN device sends a UDP GSO packet over a veth unsegmented, and the size then refers to the inner
+ * datagrams ({@code udp_cmsg_recv} in include/linux/udp.h checks only SKB_GSO_UDP_L4).
  */
 final class UncutFrame {
     private static final int BEFORE_IP = VxlanHeader.LENGTH + EthernetHeader.LENGTH;
 
     private UncutFrame() {}
 
-    /** Whether {@code bytes} bytes of VXLAN are one frame, by the length that its IP packet claims. */
+    /**
+     * Returns whether the {@code bytes} received bytes are a single VXLAN frame, according to the inner IP length
+     * field.
+     */
     static boolean is(Memory memory, int at, int bytes) {
         int ip = at + BEFORE_IP;
         int packet = bytes - BEFORE_IP;

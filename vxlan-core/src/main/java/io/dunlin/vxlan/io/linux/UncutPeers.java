@@ -1,15 +1,16 @@
 package io.dunlin.vxlan.io.linux;
 
 /**
- * Remembers the peers that the kernel cuts no messages for (EIO): the way there leads through an IPsec transform, or, before Linux 6.11, a device that
- * completes no checksums. After some messages each is tried again, as ways change. One that is forgotten for another costs a refused call.
+ * A cache of the peers for which the kernel rejects UDP_SEGMENT with EIO. This happens if the route uses an IPsec
+ * transform or, before Linux 6.11, a device without checksum offload. Routes change, so each entry expires after a
+ * number of datagrams. Evicting an entry on a hash collision only costs one rejected call.
  *
- * <p>Belongs to the thread that sends. Allocates nothing.
+ * <p>Confined to the sending thread. Does not allocate.
  */
 final class UncutPeers {
     private static final int SLOTS = 64;
 
-    /** Datagrams to a peer until the next try. */
+    /** The number of datagrams to send to a peer before trying UDP_SEGMENT again. */
     private static final int PATIENCE = 100_000;
 
     private final long[] high = new long[SLOTS];
@@ -27,7 +28,7 @@ final class UncutPeers {
         left[slot] = PATIENCE;
     }
 
-    /** Whether a datagram to that peer is to go by itself. Asked once for each. */
+    /** Returns whether a datagram for the peer must be sent without UDP_SEGMENT. Call once per datagram. */
     boolean contains(long peerHigh, long peerLow) {
         return count > 0 && isListed(slot(peerHigh, peerLow), peerHigh, peerLow);
     }

@@ -8,9 +8,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** Datagrams to a Unix domain socket, which the JDK has streams of alone. Service managers take messages so (sd_notify(3)). */
+/**
+ * Sends datagrams to Unix domain sockets, for which the JDK supports only streams. Service managers receive
+ * notifications this way (sd_notify(3)).
+ */
 public final class UnixDatagram {
-    /** {@code struct sockaddr_un}: the family, and behind it the path, or a zero and an abstract name (unix(7)). */
+    /**
+     * The offset of the path in {@code struct sockaddr_un}. An abstract name is stored there after a NUL byte
+     * (unix(7)).
+     */
     private static final int PATH = 2;
 
     private static final int LONGEST_PATH = 108;
@@ -18,22 +24,22 @@ public final class UnixDatagram {
     private UnixDatagram() {}
 
     /**
-     * Sends one datagram, and waits while the receiver's queue is full: not for virtual threads.
+     * Sends one datagram, blocking while the receiver's queue is full. Do not call this on a virtual thread.
      *
-     * @param address a path; or {@code @} and a name, for an abstract socket
-     * @throws LinuxException nobody receives there, or not this
-     * @throws IllegalArgumentException no socket has such an address
+     * @param address an absolute path, or {@code @} followed by the name of an abstract socket
+     * @throws LinuxException if no socket is bound to the address, or it rejects the message
+     * @throws IllegalArgumentException if the address is invalid
      */
     public static void send(String address, byte[] message) throws LinuxException {
         send(address, message, 0);
     }
 
     /**
-     * Sends one datagram, unless the receiver's queue is full. Any thread.
+     * Sends one datagram without blocking. Thread-safe.
      *
-     * @return false if it is
-     * @throws LinuxException as {@link #send}
-     * @throws IllegalArgumentException as {@link #send}
+     * @return false if the receiver's queue is full
+     * @throws LinuxException if no socket is bound to the address, or it rejects the message
+     * @throws IllegalArgumentException if the address is invalid
      */
     public static boolean offer(String address, byte[] message) throws LinuxException {
         try {
@@ -50,8 +56,9 @@ public final class UnixDatagram {
     private static void send(String address, byte[] message, int flags) throws LinuxException {
         byte[] path = address.getBytes(UTF_8);
         if (path.length == 0 || path.length >= LONGEST_PATH || path[0] != '/' && path[0] != '@') {
-            throw new IllegalArgumentException("\"" + address + "\" is no address of a Unix domain socket: allowed are"
-                    + " absolute paths, and names behind an @, of up to " + (LONGEST_PATH - 1) + " bytes");
+            throw new IllegalArgumentException("\"" + address
+                    + "\" is not a Unix domain socket address: expected an absolute path or @NAME of up to "
+                    + (LONGEST_PATH - 1) + " bytes");
         }
         if (path[0] == '@') {
             path[0] = 0;
@@ -63,7 +70,7 @@ public final class UnixDatagram {
             MemorySegment name = arena.allocate(PATH + LONGEST_PATH, Short.BYTES);
             name.set(JAVA_SHORT, 0, (short) SocketCalls.AF_UNIX);
             MemorySegment.copy(path, 0, name, JAVA_BYTE, PATH, path.length);
-            // an abstract name ends with the address, and would have a path's closing zero in it
+            // An abstract name is delimited by the address length, so a terminating NUL would become part of it.
             int length = PATH + path.length + (path[0] == 0 ? 0 : 1);
             check(SocketCalls.connect(state, socket, name, length), "connect", address);
             MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, message);

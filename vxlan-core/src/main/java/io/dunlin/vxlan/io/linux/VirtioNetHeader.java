@@ -3,9 +3,8 @@ package io.dunlin.vxlan.io.linux;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * What a TUN device with IFF_VNET_HDR puts before each packet, both ways: {@code struct virtio_net_hdr} (linux/virtio_net.h; Virtio 1.3
- * section 5.1.6), in the machine's byte order.
- *
+ * The header that precedes each packet, in both directions, on a TUN device with IFF_VNET_HDR: {@code struct
+ * virtio_net_hdr} (linux/virtio_net.h; Virtio 1.3 section 5.1.6), in native byte order.
  * <pre>
  *  0 flags (1)   1 gso_type (1)   2 hdr_len (2)   4 gso_size (2)   6 csum_start (2)   8 csum_offset (2)
  * </pre>
@@ -13,7 +12,7 @@ import io.dunlin.vxlan.wire.Memory;
 final class VirtioNetHeader {
     static final int LENGTH = 10;
 
-    /** Of {@link #flags}: the checksum at {@link #checksumStart} + {@link #checksumOffset} is yet to be completed. */
+    /** A bit in {@link #flags}: the checksum at {@link #checksumStart} + {@link #checksumOffset} is partial. */
     static final int NEEDS_CHECKSUM = 1;
 
     // Values of gsoType
@@ -21,7 +20,7 @@ final class VirtioNetHeader {
     static final int GSO_TCPV4 = 1;
     static final int GSO_TCPV6 = 4;
     static final int GSO_UDP = 5;
-    /** Flag among them: TCP's first segment carries CWR. */
+    /** A flag in the GSO type: the first TCP segment carries CWR. */
     static final int GSO_ECN = 0x80;
 
     private static final int FLAGS = 0;
@@ -41,22 +40,22 @@ final class VirtioNetHeader {
         return memory.u8(at + GSO_TYPE);
     }
 
-    /** Bytes of payload in each segment. */
+    /** Returns the payload size of each segment, in bytes. */
     static int gsoSize(Memory memory, int at) {
         return memory.hostU16(at + GSO_SIZE);
     }
 
-    /** From where on the checksum covers, in bytes from the packet's start. */
+    /** Returns the offset from the start of the packet at which checksum coverage begins. */
     static int checksumStart(Memory memory, int at) {
         return memory.hostU16(at + CHECKSUM_START);
     }
 
-    /** Where the checksum is, in bytes from {@link #checksumStart}. */
+    /** Returns the offset of the checksum field relative to {@link #checksumStart}. */
     static int checksumOffset(Memory memory, int at) {
         return memory.hostU16(at + CHECKSUM_OFFSET);
     }
 
-    /** Of an ordinary packet whose checksum is complete. */
+    /** Writes the header for a non-GSO packet with a complete checksum. */
     static void writePlain(Memory memory, int at) {
         memory.hostI64(at, 0);
         memory.hostU16(at + CHECKSUM_OFFSET, 0);

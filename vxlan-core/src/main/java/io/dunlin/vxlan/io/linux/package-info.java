@@ -1,9 +1,9 @@
 /**
- * TUN devices, UDP sockets by the batch, and the poller that waits for them, on Linux's own system calls (x86-64 and aarch64). All
- * calls into native code that this module makes are in this package, through the FFM API; {@link Linux#unavailableReason} says
- * beforehand whether they can be made.
+ * TUN devices, batched UDP sockets and a poller, implemented with Linux system calls (x86-64 and aarch64). All of this
+ * module's native calls are in this package and use the FFM API. {@link Linux#unavailableReason} reports in advance
+ * whether they are possible.
  *
- * <p>Inside the package a call returns its result, or the negative of the {@code errno} it failed with.
+ * <p>Within the package, a system call wrapper returns its result, or the negated {@code errno} on failure.
  */
 @NullMarked
 package io.dunlin.vxlan.io.linux;

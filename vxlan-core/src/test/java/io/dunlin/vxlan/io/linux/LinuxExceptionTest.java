@@ -32,7 +32,7 @@ class LinuxExceptionTest {
                         "Nexthop has invalid gateway"))
                 .hasMessage(
                         "add route 10.1.0.0/16 via 10.9.9.9 dev eth0: ENETUNREACH (network unreachable), the kernel says "
-                                + "\"Nexthop has invalid gateway\": the gateway is in no network of this device");
+                                + "\"Nexthop has invalid gateway\": the gateway is not in any subnet of this device");
     }
 
     @Test

@@ -287,8 +287,9 @@ class LinuxUdpSocketTest {
         int port = one.localAddress().getPort();
         assertThatThrownBy(() -> LinuxUdpSocket.open(ONE, port))
                 .isInstanceOf(LinuxException.class)
-                .hasMessage("bind 127.0.0.1:" + port + ": EADDRINUSE (address in use): another socket receives there; "
-                        + "'ss -lunp' names its process");
+                .hasMessage("bind 127.0.0.1:" + port
+                        + ": EADDRINUSE (address in use): another socket is bound to that port; "
+                        + "find its process with 'ss -lunp'");
     }
 
     @Test
@@ -303,15 +304,15 @@ class LinuxUdpSocketTest {
     void refusesArgumentsOutOfRange() {
         assertThatThrownBy(() -> LinuxUdpSocket.open(IpAddress.parse("fe80::1"), 4789))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage(
-                        "data-path address fe80::1 is link-local, and means nothing without its interface: give a routable one");
+                .hasMessage("data-path address fe80::1 is link-local: specify a routable address");
         assertThatThrownBy(() -> LinuxUdpSocket.open(IpAddress.parse("0.0.0.0"), 4789))
-                .hasMessage("data-path address 0.0.0.0 stands for all addresses: give the one that peers send to");
+                .hasMessage(
+                        "data-path address 0.0.0.0 is the wildcard address: specify the address that peers send to");
         assertThatThrownBy(() -> LinuxUdpSocket.open(IpAddress.parse("239.1.1.1"), 4789))
-                .hasMessage("data-path address 239.1.1.1 is multicast: give one of this host's");
+                .hasMessage("data-path address 239.1.1.1 is multicast: specify a unicast address of this host");
         assertThatThrownBy(() -> LinuxUdpSocket.open(ONE, 65_536)).hasMessage("port 65536 is not between 0 and 65535");
         assertThatThrownBy(() -> LinuxUdpSocket.open(ONE, 0, 3, true))
-                .hasMessage("3 source ports: allowed are powers of two from 1 to 64");
+                .hasMessage("3 source ports: expected a power of two from 1 to 64");
     }
 
     @Test

@@ -158,10 +158,10 @@ class TunDeviceTest {
                 .isInstanceOf(LinuxException.class)
                 .hasMessageStartingWith(
                         "add route 10.67.0.0/16 via 10.99.0.1 dev eth0: ENETUNREACH (network unreachable), the kernel says \"")
-                .hasMessageEndingWith("\": the gateway is in no network of this device");
+                .hasMessageEndingWith("\": the gateway is not in any subnet of this device");
         assertThat(namespace.json("link", "show")).doesNotContain("eth0");
         assertThatThrownBy(() -> eth0().address(ADDRESS, 24).open())
-                .hasMessageStartingWith("add address 10.66.0.2/24 to eth0: EEXIST (exists already)");
+                .hasMessageStartingWith("add address 10.66.0.2/24 to eth0: EEXIST (already exists)");
         assertThat(namespace.json("link", "show")).doesNotContain("eth0");
         assertThat(Packets.openDescriptors()).isEqualTo(before);
     }
@@ -171,10 +171,10 @@ class TunDeviceTest {
         assertThatThrownBy(() -> TunDevice.named("sixteen-letters-"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
-                        "not a device's name: \"sixteen-letters-\" (1 to 15 printable ASCII characters, no space, '/', "
-                                + "':' or '%')");
+                        "invalid device name \"sixteen-letters-\": expected 1 to 15 printable ASCII characters other than space, '/', "
+                                + "':' and '%'");
         for (var name : new String[] {"", ".", "..", "a/b", "a:b", "a b", "tun%d", "träger"}) {
-            assertThatThrownBy(() -> TunDevice.named(name)).hasMessageStartingWith("not a device's name: ");
+            assertThatThrownBy(() -> TunDevice.named(name)).hasMessageStartingWith("invalid device name ");
         }
         assertThatThrownBy(() -> eth0().mtu(67)).hasMessage("MTU 67 is not between 68 and 65535");
         assertThatThrownBy(() -> eth0().mtu(1279).address(ADDRESS_6, 64).open())
@@ -182,11 +182,12 @@ class TunDeviceTest {
         assertThatThrownBy(() -> eth0().address(ADDRESS, 33))
                 .hasMessage("prefix length 33 of 10.66.0.2 is not between 0 and 32");
         assertThatThrownBy(() -> eth0().route(ADDRESS, 24))
-                .hasMessage("route to 10.66.0.2/24: the address has bits beyond the prefix");
+                .hasMessage("route to 10.66.0.2/24: the address has bits set beyond the prefix");
         assertThatThrownBy(() -> eth0().route(IpAddress.parse("fd66:0:0:1::"), 48))
-                .hasMessage("route to fd66:0:0:1::/48: the address has bits beyond the prefix");
+                .hasMessage("route to fd66:0:0:1::/48: the address has bits set beyond the prefix");
         assertThatThrownBy(() -> eth0().route(IpAddress.parse("::"), 0, GATEWAY))
-                .hasMessage("route to ::/0 via 10.66.0.1: not of one family");
+                .hasMessage(
+                        "route to ::/0 via 10.66.0.1: the destination and the gateway must have the same address family");
     }
 
     @Test
@@ -222,7 +223,7 @@ class TunDeviceTest {
             assertThatThrownBy(() -> device.receive(batch))
                     .isInstanceOf(LinuxException.class)
                     .hasMessage("read TUN eth0 in /run/netns/" + namespace.name()
-                            + ": EBADFD (descriptor in a bad state): the device is gone, deleted or closed");
+                            + ": EBADFD (descriptor in a bad state): the device has been deleted or closed");
             Packets.append(batch, ADDRESS, echo());
             device.send(batch, 0, 1);
             assertThat(batch.dropReason(0)).isEqualTo(DropReason.DEVICE_DOWN);
