@@ -75,7 +75,7 @@ final class BouncyCastle implements AeadEngine {
             if (isClosed) {
                 throw new IllegalStateException("closed");
             }
-            Objects.checkFromIndexSize(from, length, memory.size());
+            Objects.checkFromIndexSize(from, /* size= */ length, /* length= */ memory.size());
             byte[] nonce = beside.toArray(NONCE, NONCE_LENGTH);
             byte[] aad = beside.toArray(AAD, aadLength);
             byte[] in = memory.toArray(from, length);

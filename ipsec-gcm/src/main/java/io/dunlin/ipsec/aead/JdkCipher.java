@@ -83,7 +83,7 @@ final class JdkCipher implements AeadEngine {
             if (isClosed) {
                 throw new IllegalStateException("closed");
             }
-            Objects.checkFromIndexSize(at, length, memory.size());
+            Objects.checkFromIndexSize(at, /* size= */ length, /* length= */ memory.size());
             if (in.length < length + TAG_LENGTH) {
                 in = new byte[length + TAG_LENGTH];
                 out = new byte[length + TAG_LENGTH];

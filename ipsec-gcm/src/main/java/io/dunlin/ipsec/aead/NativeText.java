@@ -35,7 +35,7 @@ final class NativeText {
 
     /** Returns the address of the nonce. The additional authenticated data starts {@link Aead#AAD} bytes later. */
     static long besideAddress(Memory beside, int aadLength) {
-        Objects.checkFromIndexSize(Aead.AAD, aadLength, beside.size());
+        Objects.checkFromIndexSize(Aead.AAD, /* size= */ aadLength, /* length= */ beside.size());
         return addressOf(beside);
     }
 

@@ -19,7 +19,7 @@ public record Cidr(IpAddress base, int prefix) {
         }
         if (last(base, prefix).isIpv4() != base.isIpv4()) {
             throw new IllegalArgumentException(
-                    base + "/" + prefix + " ends inside ::ffff:0:0/96, which is reserved for IPv4-mapped addresses");
+                    base + "/" + prefix + " ends among the IPv4-mapped addresses ::ffff:0:0/96, which stand for IPv4");
         }
     }
 
