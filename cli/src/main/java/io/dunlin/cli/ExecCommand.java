@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.EndpointsReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.wire.PrintableText;

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.KeysReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.KeysReply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.daemon.api.ControlClient;
 import io.dunlin.daemon.api.NetworkJson;
-import io.dunlin.daemon.api.NetworksReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.node.NetworkSpec;

@@ -2,7 +2,7 @@ package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.wire.PrintableText;

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.ReloadReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.ReloadReply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.SecretsReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.SecretsReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.swarm.SwarmSecret;

@@ -1,10 +1,9 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.daemon.api.ControlClient;
 import io.dunlin.daemon.api.PublishedChange;
-import io.dunlin.daemon.api.ServicesReply;
-import io.dunlin.daemon.config.HealthParts;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.lb.Service;
@@ -12,6 +11,7 @@ import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.overlay.HealthParts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.OutputReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.OutputReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.ServicesReply;
-import io.dunlin.daemon.api.TasksReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.time.InstantSource;

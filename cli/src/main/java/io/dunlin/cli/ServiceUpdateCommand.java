@@ -1,8 +1,8 @@
 package io.dunlin.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.daemon.api.ControlClient;
 import io.dunlin.daemon.api.PublishedChange;
+import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.KeysReply;
-import io.dunlin.daemon.api.StatsReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.KeysReply;
+import io.dunlin.daemon.api.reply.StatsReply;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.vxlan.io.Traffic;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.api.Columns;
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.KeysReply;
-import io.dunlin.daemon.api.ServicesReply;
-import io.dunlin.daemon.api.StatusReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.Columns;
+import io.dunlin.daemon.api.reply.KeysReply;
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.node.Problem;

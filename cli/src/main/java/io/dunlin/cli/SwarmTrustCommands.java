@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.TrustReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;

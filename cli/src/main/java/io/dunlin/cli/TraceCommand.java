@@ -1,6 +1,6 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.gossip.wire.PrintableText;

@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
-import io.dunlin.daemon.api.NetworksReply;
-import io.dunlin.daemon.api.StatusReply;
+import io.dunlin.daemon.api.reply.NetworksReply;
+import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.NetworkInterface;

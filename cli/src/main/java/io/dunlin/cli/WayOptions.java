@@ -3,7 +3,7 @@ package io.dunlin.cli;
 import io.dunlin.cli.log.LogFormat;
 import io.dunlin.cli.log.LogLevel;
 import io.dunlin.cli.log.ProgramLog;
-import io.dunlin.daemon.api.ControlClient;
+import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.forward.LeadingNode;
 import io.dunlin.daemon.forward.TemporaryNode;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.ControlServer;
-import io.dunlin.daemon.api.NodesReply;
 import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.reply.NodesReply;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

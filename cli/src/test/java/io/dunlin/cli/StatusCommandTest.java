@@ -2,9 +2,9 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.daemon.api.KeysReply;
-import io.dunlin.daemon.api.ServicesReply;
-import io.dunlin.daemon.api.StatusReply;
+import io.dunlin.daemon.api.reply.KeysReply;
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.node.Problem;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,7 +2,7 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.daemon.api.NetworksReply;
+import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.dunlin.cli.demo;
 
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.KeysReply;
-import io.dunlin.daemon.api.StatusReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.KeysReply;
+import io.dunlin.daemon.api.reply.StatusReply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.dunlin.cli.demo;
 
 import io.dunlin.cli.demo.DemoReport.Result;
 import io.dunlin.cli.demo.DemoReport.Verdict;
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.ServicesReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.ServicesReply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class EndpointJson {
     private EndpointJson() {}
 
-    /** @param spec one with a device */
-    static ObjectNode toJson(EndpointSpec spec) {
+    /** Writes an endpoint that has a device. */
+    public static ObjectNode toJson(EndpointSpec spec) {
         var json = JsonNodeFactory.instance.objectNode().put("name", spec.name());
         spec.addresses().stream().map(IpAddress::toString).forEach(json.putArray("addresses")::add);
         spec.routes().stream().map(Cidr::toString).forEach(json.putArray("routes")::add);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.daemon.api.reply.MetricsReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.local.HttpRequest;

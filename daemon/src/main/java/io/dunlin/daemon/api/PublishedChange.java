@@ -1,5 +1,6 @@
 package io.dunlin.daemon.api;
 
+import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.PublishedPort;
 import java.util.ArrayList;

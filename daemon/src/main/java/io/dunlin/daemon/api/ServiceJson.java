@@ -2,12 +2,12 @@ package io.dunlin.daemon.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.daemon.config.HealthParts;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.overlay.HealthParts;
 import io.dunlin.swarm.overlay.ServiceSettings;
 
 /**

@@ -7,6 +7,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
+import io.dunlin.swarm.overlay.HealthParts;
 import java.util.List;
 import java.util.function.Function;
 

@@ -1,9 +1,9 @@
 package io.dunlin.daemon.handlers;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.daemon.api.EndpointsReply;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
+import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.node.reconcile.Participation;
 
 /** Detaches an endpoint, whoever asked for it. The answer is the endpoint as it was. */

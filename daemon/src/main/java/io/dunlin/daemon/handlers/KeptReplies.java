@@ -1,8 +1,8 @@
 package io.dunlin.daemon.handlers;
 
-import io.dunlin.daemon.api.EndpointsReply;
-import io.dunlin.daemon.api.NetworksReply;
 import io.dunlin.daemon.api.RequestFields;
+import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;

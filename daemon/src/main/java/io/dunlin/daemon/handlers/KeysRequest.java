@@ -1,8 +1,8 @@
 package io.dunlin.daemon.handlers;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.daemon.api.KeysReply;
 import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNode;
 

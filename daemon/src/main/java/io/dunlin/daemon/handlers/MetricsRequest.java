@@ -1,9 +1,9 @@
 package io.dunlin.daemon.handlers;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.daemon.api.MetricsReply;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
+import io.dunlin.daemon.api.reply.MetricsReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;

@@ -1,8 +1,7 @@
 package io.dunlin.daemon.handlers;
 
-import io.dunlin.daemon.api.PortsHere;
 import io.dunlin.daemon.api.RequestFields;
-import io.dunlin.daemon.api.ServicesReply;
+import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;

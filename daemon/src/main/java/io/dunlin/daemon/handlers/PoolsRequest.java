@@ -1,8 +1,8 @@
 package io.dunlin.daemon.handlers;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.daemon.api.PoolsReply;
 import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.reply.PoolsReply;
 import io.dunlin.node.OverlayNode;
 
 /** How full pools and networks are. */

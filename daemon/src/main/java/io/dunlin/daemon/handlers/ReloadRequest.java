@@ -1,9 +1,9 @@
 package io.dunlin.daemon.handlers;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.daemon.api.ReloadReply;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
+import io.dunlin.daemon.api.reply.ReloadReply;
 import io.dunlin.daemon.desired.FileReload;
 import java.io.IOException;
 

@@ -1,9 +1,9 @@
 package io.dunlin.daemon.handlers;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.daemon.api.NetworksReply;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
+import io.dunlin.daemon.api.reply.NetworksReply;
 
 /** Makes the node leave a network that has no endpoint here. The answer is the network as it was. */
 record RemoveNetworkRequest(KeptReplies replies) implements Request {

@@ -3,7 +3,7 @@ package io.dunlin.daemon.handlers;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
-import io.dunlin.daemon.api.ServicesReply;
+import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayService;

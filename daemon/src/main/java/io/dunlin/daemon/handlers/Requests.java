@@ -1,7 +1,7 @@
 package io.dunlin.daemon.handlers;
 
 import io.dunlin.daemon.api.Request;
-import io.dunlin.daemon.api.StatusReply;
+import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.Participation;

@@ -2,7 +2,7 @@ package io.dunlin.daemon.handlers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.Request;
-import io.dunlin.daemon.api.StatsReply;
+import io.dunlin.daemon.api.reply.StatsReply;
 import io.dunlin.node.OverlayNode;
 
 /** What the node has counted. */

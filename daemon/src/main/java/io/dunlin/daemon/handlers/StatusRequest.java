@@ -2,7 +2,7 @@ package io.dunlin.daemon.handlers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.Request;
-import io.dunlin.daemon.api.StatusReply;
+import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import java.util.List;

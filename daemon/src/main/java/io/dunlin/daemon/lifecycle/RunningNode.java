@@ -1,7 +1,7 @@
 package io.dunlin.daemon.lifecycle;
 
 import io.dunlin.daemon.api.ControlDesk;
-import io.dunlin.daemon.api.ReloadReply;
+import io.dunlin.daemon.api.reply.ReloadReply;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.errors.BadInput;

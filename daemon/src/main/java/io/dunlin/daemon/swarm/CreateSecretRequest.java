@@ -3,7 +3,7 @@ package io.dunlin.daemon.swarm;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
-import io.dunlin.daemon.api.SecretsReply;
+import io.dunlin.daemon.api.reply.SecretsReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.swarm.Swarm;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.dunlin.daemon.swarm;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
-import io.dunlin.daemon.api.SwarmReply;
+import io.dunlin.daemon.api.reply.SwarmReply;
 import java.io.IOException;
 
 /** Leaves the swarm. The answer describes the place that the host had there. */

@@ -1,8 +1,8 @@
 package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.daemon.api.NetworksReply;
 import io.dunlin.daemon.api.RequestFields;
+import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.swarm.SwarmNetwork;

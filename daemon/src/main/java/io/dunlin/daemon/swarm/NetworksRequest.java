@@ -1,9 +1,9 @@
 package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.daemon.api.NetworksReply;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
+import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.handlers.KeptReplies;
 import java.io.IOException;
 

@@ -1,10 +1,10 @@
 package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.daemon.api.PortsHere;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
-import io.dunlin.daemon.api.ServicesReply;
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.handlers.PortsHere;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.swarm.Replicas;

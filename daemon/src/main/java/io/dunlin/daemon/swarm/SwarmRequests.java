@@ -1,13 +1,13 @@
 package io.dunlin.daemon.swarm;
 
-import io.dunlin.daemon.api.PortsHere;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
-import io.dunlin.daemon.api.SwarmReply;
+import io.dunlin.daemon.api.reply.SwarmReply;
 import io.dunlin.daemon.handlers.AttachEndpointRequest;
 import io.dunlin.daemon.handlers.DetachEndpointRequest;
 import io.dunlin.daemon.handlers.ForwardRequest;
 import io.dunlin.daemon.handlers.KeptReplies;
+import io.dunlin.daemon.handlers.PortsHere;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;

@@ -3,7 +3,7 @@ package io.dunlin.daemon.swarm;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
-import io.dunlin.daemon.api.TasksReply;
+import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmTask;
 import java.io.IOException;

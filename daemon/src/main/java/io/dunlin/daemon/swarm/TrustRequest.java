@@ -3,7 +3,7 @@ package io.dunlin.daemon.swarm;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
-import io.dunlin.daemon.api.TrustReply;
+import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.swarm.assembly.Credentials;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dunlin.daemon.api.NodesReply;
 import io.dunlin.daemon.api.Request;
 import io.dunlin.daemon.api.RequestFields;
+import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.swarm.Availability;
 import io.dunlin.swarm.Swarm;

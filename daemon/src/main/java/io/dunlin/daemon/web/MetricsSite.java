@@ -2,7 +2,7 @@ package io.dunlin.daemon.web;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.dunlin.daemon.api.ControlDesk;
-import io.dunlin.daemon.api.MetricsReply;
+import io.dunlin.daemon.api.reply.MetricsReply;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.local.HttpRequest;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;

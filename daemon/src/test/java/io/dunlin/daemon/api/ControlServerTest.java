@@ -3,6 +3,7 @@ package io.dunlin.daemon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.daemon.api.ControlClient;
 import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;

@@ -3,12 +3,12 @@ package io.dunlin.daemon.handlers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.daemon.api.ControlClient;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.api.NodeUnderControl;
-import io.dunlin.daemon.api.PoolsReply;
-import io.dunlin.daemon.api.StatsReply;
-import io.dunlin.daemon.api.StatusReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.PoolsReply;
+import io.dunlin.daemon.api.reply.StatsReply;
+import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.ipsec.OutboundSa;

@@ -4,8 +4,8 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.daemon.api.ControlClient;
 import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PublishedPort;

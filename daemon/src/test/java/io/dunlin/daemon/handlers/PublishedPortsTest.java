@@ -4,11 +4,11 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.daemon.api.ControlClient;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.PublishedChange;
-import io.dunlin.daemon.api.PublishedPorts;
-import io.dunlin.daemon.api.ServicesReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.PublishedPorts;
+import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.dunlin.daemon.api.ControlClient;
 import io.dunlin.daemon.api.NodeUnderControl;
-import io.dunlin.daemon.api.PublishedPorts;
-import io.dunlin.daemon.api.ServicesReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.PublishedPorts;
+import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;

@@ -3,10 +3,10 @@ package io.dunlin.daemon.handlers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.daemon.api.ControlClient;
-import io.dunlin.daemon.api.EndpointsReply;
 import io.dunlin.daemon.api.NodeUnderControl;
-import io.dunlin.daemon.api.ReloadReply;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.reply.ReloadReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;

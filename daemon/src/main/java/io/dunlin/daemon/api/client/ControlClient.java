@@ -1,10 +1,26 @@
-package io.dunlin.daemon.api;
+package io.dunlin.daemon.api.client;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.api.EndpointJson;
+import io.dunlin.daemon.api.NetworkJson;
+import io.dunlin.daemon.api.PublishedChange;
+import io.dunlin.daemon.api.ServiceJson;
+import io.dunlin.daemon.api.TaskChange;
+import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.reply.KeysReply;
+import io.dunlin.daemon.api.reply.NetworksReply;
+import io.dunlin.daemon.api.reply.OutputReply;
+import io.dunlin.daemon.api.reply.PoolsReply;
+import io.dunlin.daemon.api.reply.ReloadReply;
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.reply.StatsReply;
+import io.dunlin.daemon.api.reply.StatusReply;
+import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;

@@ -1,8 +1,9 @@
-package io.dunlin.daemon.api;
+package io.dunlin.daemon.api.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;

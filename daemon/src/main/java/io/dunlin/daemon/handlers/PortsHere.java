@@ -1,4 +1,4 @@
-package io.dunlin.daemon.api;
+package io.dunlin.daemon.handlers;
 
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.OverlayNode;

@@ -1,4 +1,4 @@
-package io.dunlin.daemon.api;
+package io.dunlin.daemon.api.reply;
 
 import io.dunlin.swarm.SwarmSecret;
 import java.time.temporal.ChronoUnit;

@@ -1,4 +1,4 @@
-package io.dunlin.daemon.api;
+package io.dunlin.daemon.api.reply;
 
 import io.dunlin.ipam.Usage;
 import io.dunlin.node.PoolsStatus;

@@ -1,4 +1,4 @@
-package io.dunlin.daemon.api;
+package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -73,11 +73,11 @@ public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
         }
     }
 
-    static PublishedPorts of(List<PublishedPort> ports) {
+    public static PublishedPorts of(List<PublishedPort> ports) {
         return new PublishedPorts(ports.stream().map(Port::of).toList());
     }
 
-    String text() {
+    public String text() {
         return ports.stream().map(Port::text).collect(Collectors.joining(", "));
     }
 }

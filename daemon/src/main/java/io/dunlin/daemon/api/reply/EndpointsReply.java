@@ -1,4 +1,4 @@
-package io.dunlin.daemon.api;
+package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.node.EndpointSpec;

@@ -1,4 +1,4 @@
-package io.dunlin.daemon.api;
+package io.dunlin.daemon.api.reply;
 
 import java.util.ArrayList;
 import java.util.List;

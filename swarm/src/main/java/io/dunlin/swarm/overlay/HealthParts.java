@@ -1,4 +1,4 @@
-package io.dunlin.daemon.config;
+package io.dunlin.swarm.overlay;
 
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.ServiceSpec;
