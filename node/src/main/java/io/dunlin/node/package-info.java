@@ -1,4 +1,7 @@
-/** An overlay node to embed: start one, give it networks, attach endpoints. */
+/**
+ * The embeddable overlay node. Start an {@link io.dunlin.node.OverlayNode}, attach it to networks, and attach endpoints
+ * to those networks.
+ */
 @NullMarked
 package io.dunlin.node;
 

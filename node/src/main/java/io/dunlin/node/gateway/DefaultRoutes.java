@@ -5,22 +5,23 @@ import io.dunlin.vxlan.wire.Cidr;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The routes by which a workload finds the gateway. */
+/** Selects the default routes that send a workload's external traffic to the gateway. */
 public final class DefaultRoutes {
     private static final List<Cidr> IPV4 = List.of(Cidr.parse("0.0.0.0/0"));
     private static final List<Cidr> IPV6 = List.of(Cidr.parse("::/0"));
 
-    // Each more specific than a default route, which stays and is back when these go
+    // Two halves are more specific than an existing default route, which stays in place and applies again when they are
+    // removed.
     private static final List<Cidr> IPV4_HALVES = List.of(Cidr.parse("0.0.0.0/1"), Cidr.parse("128.0.0.0/1"));
     private static final List<Cidr> IPV6_HALVES = List.of(Cidr.parse("::/1"), Cidr.parse("8000::/1"));
 
     private DefaultRoutes() {}
 
     /**
-     * Chooses the routes that an endpoint lacks, for each IP version that it has an address of.
+     * Returns the routes that an endpoint still needs, for each IP version of its addresses.
      *
-     * @param yields whether a default route that the workload has stays the one that it uses
-     * @param hasIpv4 whether the workload has one of IPv4
+     * @param yields whether an existing default route of the workload takes precedence
+     * @param hasIpv4 whether the workload already has an IPv4 default route
      */
     public static List<Cidr> missing(EndpointSpec endpoint, boolean yields, boolean hasIpv4, boolean hasIpv6) {
         var missing = new ArrayList<Cidr>();

@@ -4,15 +4,15 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a host whether it is there, as ping(8) does. Waits some seconds at most, on a platform thread. */
+/** Sends ICMP echo requests, as ping(8) does. A call blocks its platform thread for at most a few seconds. */
 @FunctionalInterface
 public interface Echo {
     /**
      * Sends an echo request from the network namespace of the calling thread.
      *
-     * @param request its ICMP header first
-     * @return the reply, its ICMP header first; null: none came
-     * @throws IOException this host sends none, or has no way there
+     * @param request the request, starting with its ICMP header
+     * @return the reply, starting with its ICMP header, or null on timeout
+     * @throws IOException if this host cannot send echo requests, or has no route to the destination
      */
     byte @Nullable [] ask(IpAddress host, byte[] request) throws IOException;
 }

@@ -6,17 +6,17 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Between whom datagrams go.
+ * The four-tuple of an egress flow.
  *
- * @param client the workload
- * @param target beyond the overlay
+ * @param client the workload's address
+ * @param target the destination address outside the overlay
  */
 record Flow(IpAddress client, int clientPort, IpAddress target, int targetPort) {
     /**
      * Reads the flow of a workload's datagram.
      *
-     * @param ip where its IP header begins
-     * @param udp where its UDP header begins
+     * @param ip the offset of the IP header
+     * @param udp the offset of the UDP header
      */
     static Flow of(Memory memory, int ip, int udp) {
         return new Flow(
@@ -26,7 +26,7 @@ record Flow(IpAddress client, int clientPort, IpAddress target, int targetPort) 
                 UdpHeader.destinationPort(memory, udp));
     }
 
-    /** Whether a workload's datagram is of this flow. Allocates nothing. */
+    /** Returns whether a workload's datagram belongs to this flow. Does not allocate. */
     boolean has(Memory memory, int ip, int udp) {
         return clientPort == UdpHeader.sourcePort(memory, udp)
                 && targetPort == UdpHeader.destinationPort(memory, udp)

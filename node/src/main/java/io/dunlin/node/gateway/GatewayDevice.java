@@ -17,15 +17,22 @@ import io.dunlin.vxlan.wire.UdpHeader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** What workers see of a {@link NetworkGateway}: a device behind which the whole outside lives. It looks at who sends what where; TCP goes on to the gateway's own, in the worker's memory. */
+/**
+ * The device through which workers hand egress packets to a {@link NetworkGateway}. It checks the source and
+ * destination of each packet, and passes TCP segments to the gateway's user-space stack directly from the worker's
+ * memory.
+ */
 final class GatewayDevice implements PacketDevice {
-    /** With TCP behind it, which takes its place. */
+    /** The device of the gateway's TCP stack, which this device wraps. */
     private final MemoryDevice tcp;
 
     private final NetworkGateway gateway;
     private final Reach reach;
 
-    /** The last datagram's flow, as the next one is mostly of the same. Workers may overwrite each other's: a flow is immutable, and is compared before it is used. */
+    /**
+     * Caches the flow of the last datagram, because the next one usually belongs to the same flow. Races between
+     * workers are benign: a flow is immutable, and is compared before it is used.
+     */
     private @Nullable Flow lastFlow;
 
     GatewayDevice(MemoryDevice tcp, NetworkGateway gateway, Reach reach) {
@@ -58,7 +65,7 @@ final class GatewayDevice implements PacketDevice {
         boolean isIpv4 = IpHeader.version(memory, ip) == 4;
         boolean isFragment = isIpv4 && Ipv4Header.isFragment(memory, ip);
         int header = isIpv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH;
-        if (isFragment || transport != ip + header) { // also with options, which no program sends
+        if (isFragment || transport != ip + header) { // also refuses IP options, which applications do not send
             return DropReason.OUTSIDE_REFUSED;
         }
         return switch (batch.protocol(i)) {
@@ -69,7 +76,10 @@ final class GatewayDevice implements PacketDevice {
         };
     }
 
-    /** What may not be reached is refused by TCP itself, as nobody would listen there. */
+    /**
+     * Passes a segment to the TCP stack. The stack itself resets connections to forbidden destinations, as if the port
+     * were closed.
+     */
     private @Nullable DropReason takeSegment(PacketBatch batch, int i, int at) {
         boolean isBeginning = (TcpHeader.flags(batch.memory(), at) & TcpHeader.FLAG_SYN) != 0;
         boolean isRefused = isBeginning && !allows(batch, i, at);
@@ -77,7 +87,10 @@ final class GatewayDevice implements PacketDevice {
         return isRefused ? DropReason.OUTSIDE_REFUSED : null;
     }
 
-    /** Whether the port may be reached that a TCP or UDP header names: both have it at the same place. */
+    /**
+     * Returns whether the destination address and port may be reached. TCP and UDP headers have the port at the same
+     * offset.
+     */
     private boolean allows(PacketBatch batch, int i, int at) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
@@ -133,7 +146,7 @@ final class GatewayDevice implements PacketDevice {
         return gateway.send(guest, flow, data) ? null : DropReason.DEVICE_FULL;
     }
 
-    /** Errors are about what TCP has sent. */
+    /** Handles an ICMP message. Errors refer to segments that the TCP stack has sent, and are passed to it. */
     private @Nullable DropReason takeMessage(PacketBatch batch, int i, Guest guest, int at) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
@@ -152,7 +165,10 @@ final class GatewayDevice implements PacketDevice {
                 : DropReason.DEVICE_FULL;
     }
 
-    /** Says that there is no way, so that no program waits for an answer. */
+    /**
+     * Drops the packet and replies with ICMP "administratively prohibited", so that the application does not wait for a
+     * timeout.
+     */
     private DropReason refuse(PacketBatch batch, int i, int at) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
@@ -163,7 +179,7 @@ final class GatewayDevice implements PacketDevice {
         return DropReason.OUTSIDE_REFUSED;
     }
 
-    // ------------------------------------------------------------------ as TCP's
+    // Delegated to the TCP stack's device.
 
     @Override
     public int receive(PacketBatch batch) throws IOException {

@@ -8,9 +8,12 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** An endpoint that may use the gateway, and what it has open there: so none takes the others' share. */
+/**
+ * An endpoint that may use the gateway, with its open connections and flows. Per-endpoint limits keep one endpoint from
+ * starving the others.
+ */
 final class Guest {
-    /** Each costs the node a descriptor. */
+    /** The maximum number of TCP connections per endpoint. Each uses a file descriptor of the node. */
     static final int MOST_CONNECTIONS = 4096;
 
     static final int MOST_FLOWS = 1024;
@@ -20,12 +23,12 @@ final class Guest {
     private final AtomicInteger connections = new AtomicInteger();
     private final Semaphore pings = new Semaphore(MOST_PINGS);
 
-    // for the thread of HostSockets
+    // Confined to the HostSockets thread.
     private final Set<TcpRelay> relays = new HashSet<>();
     private final Map<Flow, UdpFlow> flows = new LinkedHashMap<>(16, 0.75f, true);
     private boolean isGone;
 
-    /** Takes a connection's place; false: it has none left. Any thread. */
+    /** Reserves a connection slot. Returns false if the limit is reached. Thread-safe. */
     boolean takePlace() {
         boolean hasRoom = connections.incrementAndGet() <= MOST_CONNECTIONS;
         if (!hasRoom) {
@@ -38,27 +41,27 @@ final class Guest {
         connections.decrementAndGet();
     }
 
-    /** Counts its echo requests that wait for a reply. Any thread. */
+    /** Returns the semaphore that limits the endpoint's outstanding echo requests. Thread-safe. */
     Semaphore pings() {
         return pings;
     }
 
-    /** Its connections. */
+    /** Returns the endpoint's TCP connections. */
     Set<TcpRelay> relays() {
         return relays;
     }
 
-    /** Its datagrams' sockets, the one that was silent longest first. */
+    /** Returns the endpoint's UDP flows, least recently used first. */
     Map<Flow, UdpFlow> flows() {
         return flows;
     }
 
-    /** Whether it is detached: nothing begins any more. */
+    /** Returns whether the endpoint has been detached, in which case it may open no new flows. */
     boolean isGone() {
         return isGone;
     }
 
-    /** It is detached. */
+    /** Marks the endpoint as detached, and closes its connections and flows. */
     void leave() {
         isGone = true;
         List.copyOf(relays).forEach(TcpRelay::end);

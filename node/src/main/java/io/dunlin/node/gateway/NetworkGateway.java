@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gateway of one network: stands in for all hosts beyond the overlay. Whom it answers as, it asks first, over the host's {@link HostSockets}.
- *
+ * The egress gateway of one network: a transparent proxy for all hosts outside the overlay. It responds on behalf of a
+ * host only after it has reached that host through {@link HostSockets}.
  * <pre>
  * workload ── device ── OutboundPath ── GatewayDevice ─┬─ SocketHost ── TcpRelay ──┬── the host's sockets ── outside
  *                                                      └─ UdpFlow, Pings ──────────┘
@@ -35,7 +35,10 @@ public final class NetworkGateway {
     private final SocketHost host;
     private final GatewayDevice device;
 
-    /** By address, all in one scope. Replaced, never changed. */
+    /**
+     * The endpoints that may use the gateway, by address, all in one scope. An immutable snapshot that is replaced on
+     * each change.
+     */
     private volatile AddressMap<Guest> guests = AddressMap.empty();
 
     NetworkGateway(
@@ -61,12 +64,12 @@ public final class NetworkGateway {
         });
     }
 
-    /** Where packets for the outside go, and where its answers come from. Closing it ends the gateway. */
+    /** Returns the device that receives egress packets and produces their replies. Closing it stops the gateway. */
     public PacketDevice device() {
         return device;
     }
 
-    /** Lets an endpoint use the gateway. Under the node's lock, as the next. */
+    /** Allows an endpoint to use the gateway. The caller must hold the node's lock. */
     public void admit(List<IpAddress> addresses) {
         var guest = new Guest();
         AddressMap.Edit<Guest> edit = guests.edit();
@@ -74,7 +77,7 @@ public final class NetworkGateway {
         guests = edit.commit();
     }
 
-    /** Ends all that the endpoint has open. */
+    /** Removes an endpoint and closes its connections and flows. The caller must hold the node's lock. */
     public void dismiss(List<IpAddress> addresses) {
         AddressMap.Edit<Guest> edit = guests.edit();
         for (IpAddress address : addresses) {
@@ -87,13 +90,13 @@ public final class NetworkGateway {
         guests = edit.commit();
     }
 
-    /** Null: it may not use the gateway. */
+    /** Returns the endpoint with the given address, or null if it may not use the gateway. */
     @Nullable
     Guest guest(long high, long low) {
         return guests.get(SCOPE, high, low);
     }
 
-    /** A workload asks for a connection. On the worker's thread. */
+    /** Handles a workload's connection request, on a worker thread. */
     private void take(TcpRequest request) {
         IpAddress client = request.client();
         IpAddress target = request.target();
@@ -108,17 +111,20 @@ public final class NetworkGateway {
         }
     }
 
-    /** Takes a datagram of a workload; false: too many wait. */
+    /** Queues a workload's datagram. Returns false if the queue is full. */
     boolean send(Guest guest, Flow flow, byte[] data) {
         return sockets.execute(data.length, () -> UdpFlow.send(sockets, budget, guest, flow, data, this::answer));
     }
 
-    /** Takes an echo request of a workload, its ICMP header first; false: too many wait. */
+    /** Queues a workload's echo request, which starts with its ICMP header. Returns false if the queue is full. */
     boolean ping(Guest guest, IpAddress workload, IpAddress host, byte[] request) {
         return sockets.execute(request.length, () -> pings.ask(guest, workload, host, request, this::answer));
     }
 
-    /** Sends a packet to a workload, in fragments if the network carries no packet of that size. One that finds no room is lost, as on any network. */
+    /**
+     * Sends a packet to a workload, fragmenting it if it exceeds the network's MTU. The packet is dropped if the queue
+     * is full.
+     */
     void answer(IpPacket packet) {
         if (!host.isClosed()) {
             fragmenter.cut(packet, queue::write);

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** What the gateways of a node's networks have in common: its rules, and the host's sockets. Under the node's lock. */
+/**
+ * The state that the gateways of a node's networks share: the egress rules and the ping threads. Guarded by the node's
+ * lock.
+ */
 public final class NodeGateway {
     private final Reach reach;
     private final Pings pings;
@@ -17,12 +20,12 @@ public final class NodeGateway {
     private final RandomGenerator random;
 
     /**
-     * Begins without any socket.
+     * Creates the shared state, without opening any socket.
      *
-     * @param rules with all ports that are closed
-     * @param echo sends the workloads' pings on
-     * @param nanoClock monotonic
-     * @param random nobody else can guess its numbers
+     * @param rules the egress rules, including all blocked ports
+     * @param echo forwards the workloads' echo requests
+     * @param nanoClock a monotonic clock
+     * @param random an unpredictable random source
      */
     public NodeGateway(GatewayRules rules, Echo echo, LongSupplier nanoClock, RandomGenerator random) {
         this.reach = new Reach(rules, nanoClock);
@@ -31,7 +34,7 @@ public final class NodeGateway {
         this.random = random;
     }
 
-    /** The node takes part in a network, whose addresses are not outside. */
+    /** Registers a network of the node, whose subnets must not be reached through any gateway. */
     public void opened(Vni network, List<Cidr> subnets) {
         reach.opened(network, subnets);
     }
@@ -41,11 +44,11 @@ public final class NodeGateway {
     }
 
     /**
-     * Makes the gateway of a network.
+     * Creates the gateway of a network.
      *
-     * @param mtu the network's
-     * @param sockets of the host, for all gateways
-     * @param budget limits the memory of all connections of the node
+     * @param mtu the network's MTU
+     * @param sockets the host's event loop, shared by all gateways
+     * @param budget the memory limit for all connections of the node
      */
     public NetworkGateway open(String network, int mtu, HostSockets sockets, BufferBudget budget) {
         return new NetworkGateway(network, mtu, reach, sockets, budget, pings, nanoClock, random);

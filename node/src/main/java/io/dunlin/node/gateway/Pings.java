@@ -19,11 +19,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Echo requests of workloads to the outside. Each has a thread while it waits for the reply, as the JDK has no such sockets, and so no selector for them. For the thread of {@link
- * HostSockets}, in whose network namespace theirs are.
+ * Forwards the echo requests of workloads to external hosts. Each request occupies a thread until its reply arrives,
+ * because the JDK has no selectable ICMP socket. Must be called on the {@link HostSockets} thread, so that the ping
+ * threads inherit its network namespace.
  */
 final class Pings {
-    /** Requests that wait for a reply; what comes beyond them is lost, as on any network. */
+    /** The maximum number of outstanding requests. Further requests are dropped. */
     private static final int MOST_WAITING = 64;
 
     private static final int SPARE_SECONDS = 10;
@@ -42,7 +43,7 @@ final class Pings {
         this.echo = echo;
     }
 
-    /** @param request of the workload, its ICMP header first */
+    /** @param request the workload's echo request, starting with its ICMP header */
     void ask(Guest guest, IpAddress workload, IpAddress host, byte[] request, Consumer<IpPacket> toWorkload) {
         if (!guest.pings().tryAcquire()) {
             return;
@@ -72,7 +73,8 @@ final class Pings {
             }
             Memory asked = Memory.of(request);
             Memory answered = Memory.of(reply);
-            int identifierAndNumber = asked.i32(IcmpHeader.REST); // the host's kernel has chosen another identifier
+            // restore the identifier, which the host's kernel has replaced
+            int identifierAndNumber = asked.i32(IcmpHeader.REST);
             answered.i32(IcmpHeader.REST, identifierAndNumber);
             return new IpPacket(host, workload, protocol, ByteBuffer.wrap(reply));
         } catch (IOException e) {

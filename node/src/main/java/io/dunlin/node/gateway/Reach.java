@@ -15,8 +15,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What workloads of a node reach through its gateways. Workers ask for each packet, so an address is two longs here, as {@link IpAddress} keeps it. Any thread may ask; networks come and go
- * under the node's lock.
+ * Decides which destinations workloads may reach through a node's gateways. Workers query it for every packet, so
+ * addresses are passed as two longs, as {@link IpAddress} stores them. Queries are thread-safe; networks are added and
+ * removed under the node's lock.
  */
 final class Reach {
     /** Loopback, unspecified and multicast addresses. */
@@ -28,14 +29,17 @@ final class Reach {
     private final GatewayRules rules;
     private final Map<Vni, List<Cidr>> networks = new HashMap<>();
 
-    /** The subnets of the node's networks: the host may have a way into each, which is not the others'. Replaced, never changed. */
+    /**
+     * The subnets of the node's networks. They are blocked because the host may have a route into each, which would
+     * break their isolation. An immutable snapshot that is replaced on each change.
+     */
     private volatile Cidr[] overlays = {};
 
     private final HostAddresses hostAddresses;
     private final LongSupplier nanoClock;
     private volatile @Nullable HostSnapshot host;
 
-    /** @param addresses the host's own; null if they could not be listed */
+    /** @param addresses the host's addresses, or null if they could not be listed */
     private record HostSnapshot(@Nullable List<IpAddress> addresses, long takenNanos) {}
 
     /** Lists the addresses of the host's interfaces. */
@@ -43,12 +47,12 @@ final class Reach {
         List<IpAddress> list() throws SocketException;
     }
 
-    /** Lists the host's addresses only once. */
+    /** Creates a policy that lists the host's addresses only once. */
     Reach(GatewayRules rules) {
         this(rules, () -> 0);
     }
 
-    /** @param rules with all ports that are closed */
+    /** @param rules the egress rules, including all blocked ports */
     Reach(GatewayRules rules, LongSupplier nanoClock) {
         this(rules, nanoClock, Reach::interfaceAddresses);
     }
@@ -84,7 +88,7 @@ final class Reach {
         overlays = networks.values().stream().flatMap(Collection::stream).toArray(Cidr[]::new);
     }
 
-    /** Whether an address is one of the overlay's, whether somebody has it or not. */
+    /** Returns whether the address is in an overlay subnet, whether or not it is assigned. */
     boolean isOverlay(long high, long low) {
         return isIn(overlays, high, low);
     }
@@ -98,17 +102,20 @@ final class Reach {
         return false;
     }
 
-    /** Whether a host beyond the overlay may be reached. */
+    /** Returns whether the external address may be reached. */
     boolean allows(long high, long low) {
         return !isIn(NO_HOSTS, high, low) && rules.allows(high, low);
     }
 
-    /** The same for one of its TCP and UDP ports. */
+    /** Returns whether the TCP or UDP port of the external address may be reached. */
     boolean allows(long high, long low, int port) {
         return !rules.isClosed(port) && allows(high, low) && !(rules.isClosedOnHost(port) && mayBeHost(high, low));
     }
 
-    /** Only packets to a closed port's number get here, and they cause at most one listing per {@link #HOST_REFRESH}. */
+    /**
+     * Returns whether the address may belong to this host. Only packets to a blocked port number get here, and the
+     * interfaces are listed at most once per {@link #HOST_REFRESH}.
+     */
     private boolean mayBeHost(long high, long low) {
         long now = nanoClock.getAsLong();
         HostSnapshot known = host;
@@ -132,7 +139,7 @@ final class Reach {
         try {
             return new HostSnapshot(hostAddresses.list(), nowNanos);
         } catch (SocketException e) {
-            // Until the next attempt the port is closed on all hosts, and each refusal is counted.
+            // Fail closed: until the next attempt the port is blocked on all hosts, and each refusal is counted.
             return new HostSnapshot(null, nowNanos);
         }
     }

@@ -21,11 +21,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A workload's TCP connection to the outside: one in the node's own TCP, and one of the host's sockets, which is established first. What one side says, ends or breaks off reaches the
- * other, and neither is read while the other takes nothing. For the thread of {@link HostSockets}.
+ * Proxies a workload's TCP connection to an external host. It first connects a kernel socket to the target, and only
+ * then accepts the workload's connection in the user-space stack. Data, half-closes, resets and backpressure are
+ * propagated in both directions. Confined to the {@link HostSockets} thread.
  */
 final class TcpRelay implements HostSockets.Owner {
-    /** The heap that a relay takes with its channel and request, in bytes. Once the target has answered, the connection is charged instead. */
+    /**
+     * The heap usage of a connecting relay, including its channel and request, in bytes. Once the target has accepted,
+     * the memory is charged to the connection instead.
+     */
     static final int DIALING_MEMORY = 1500;
 
     private final HostSockets sockets;
@@ -36,25 +40,25 @@ final class TcpRelay implements HostSockets.Owner {
     private final Consumer<IpPacket> toWorkload;
     private final AtomicBoolean isCalled = new AtomicBoolean();
 
-    /** Null: it is answered. */
+    /** The workload's pending connection request, or null once it has been handled. */
     private @Nullable TcpRequest request;
 
     private @Nullable SocketChannel outside;
     private @Nullable SelectionKey key;
 
-    /** Null: nobody has answered outside yet. */
+    /** The connection to the workload, or null until the target has accepted. */
     private volatile @Nullable TcpConnection inside;
 
-    /** Null until the target has answered. */
+    /** The relay, or null until the target has accepted. */
     private volatile @Nullable SocketRelay relay;
 
     private boolean isEnded;
 
     /**
-     * Makes the way for a connection whose workload has a {@linkplain Guest#takePlace place}.
+     * Creates a relay for a workload that has reserved a {@linkplain Guest#takePlace connection slot}.
      *
-     * @param host with the request's TCP
-     * @param budget in which {@link #DIALING_MEMORY} is reserved; the relay releases it
+     * @param host the user-space stack that received the request
+     * @param budget the budget in which {@link #DIALING_MEMORY} has been reserved; the relay releases it
      */
     TcpRelay(
             HostSockets sockets,
@@ -72,7 +76,7 @@ final class TcpRelay implements HostSockets.Owner {
         this.toWorkload = toWorkload;
     }
 
-    /** Asks the target. */
+    /** Starts connecting to the target. */
     void dial() {
         guest.relays().add(this);
         if (guest.isGone()) {
@@ -83,13 +87,14 @@ final class TcpRelay implements HostSockets.Owner {
             SocketChannel channel = SocketChannel.open();
             outside = channel;
             channel.setOption(
-                    StandardSocketOptions.TCP_NODELAY, true); // who wrote the bytes has decided how to cut them
+                    StandardSocketOptions.TCP_NODELAY, true); // the original sender has already decided when to flush
             channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
             key = sockets.register(channel, SelectionKey.OP_CONNECT, this);
             if (channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()))) {
                 established();
             }
-        } catch (IOException | RuntimeException e) { // the latter where the host lacks that IP version
+            // a RuntimeException means that the host does not support this IP version
+        } catch (IOException | RuntimeException e) {
             fail(e);
         }
     }
@@ -114,7 +119,10 @@ final class TcpRelay implements HostSockets.Owner {
         }
     }
 
-    /** The workload hears what the host has heard; and nothing if that was nothing. */
+    /**
+     * Reports a failed connection attempt to the workload: a refusal as a reset, a timeout not at all, and any other
+     * error as ICMP "host unreachable".
+     */
     private void fail(Exception reason) {
         TcpRequest asked = request;
         if (asked == null) {
@@ -161,7 +169,10 @@ final class TcpRelay implements HostSockets.Owner {
         return Optional.ofNullable(begun);
     }
 
-    /** The workload's side has changed. Any thread, with the lock of its TCP; it does not wait. */
+    /**
+     * Handles a state change of the workload's connection. Called on any thread with the stack's lock held; does not
+     * block.
+     */
     private void changed() {
         SocketRelay between = relay;
         TcpConnection workload = inside;
@@ -177,7 +188,7 @@ final class TcpRelay implements HostSockets.Owner {
     }
 
     private void carry() {
-        isCalled.set(false); // before the look: what changes later calls again
+        isCalled.set(false); // reset first, so that any later change schedules another run
         TcpConnection workload = inside;
         SocketChannel channel = outside;
         SocketRelay between = relay;
@@ -187,7 +198,7 @@ final class TcpRelay implements HostSockets.Owner {
         try {
             boolean hasMore = between.carry(workload, sockets.buffer());
             if (between.isOver()) {
-                channel.close(); // the last acknowledgment is the workload's
+                channel.close(); // only the workload's final ACK is outstanding
                 endOnceClosed(workload);
             } else if (key != null) {
                 key.interestOps(between.operations());
@@ -196,14 +207,14 @@ final class TcpRelay implements HostSockets.Owner {
                 call();
             }
         } catch (IOException e) {
-            end(); // it broke off on one side, and so it does on the other
+            end(); // propagate the failure of one side to the other
         }
     }
 
     private void endOnceClosed(TcpConnection workload) {
         boolean isClosed = host.withTcp(_ -> {
             if (workload.state() == TcpState.TIME_WAIT) {
-                workload.abort(); // says nothing, and only forgets: on a way of one hop there are no stragglers
+                workload.abort(); // skips TIME_WAIT without sending anything: a single hop has no delayed segments
             }
             return workload.state() == TcpState.CLOSED;
         });
@@ -214,10 +225,10 @@ final class TcpRelay implements HostSockets.Owner {
 
     @Override
     public void sweep(long nowNanos) {
-        // both sides ask a silent peer whether it is still there
+        // no idle timeout: both connections use TCP keepalive
     }
 
-    /** Ends both sides at once. One that had not ended by itself hears of a reset. */
+    /** Closes both connections immediately. A connection that is still open is reset. */
     @Override
     public void end() {
         if (isEnded) {
@@ -243,7 +254,7 @@ final class TcpRelay implements HostSockets.Owner {
                 channel.setOption(StandardSocketOptions.SO_LINGER, 0);
             }
         } catch (IOException e) {
-            // it is closed either way
+            // the socket is closed regardless
         }
     }
 }

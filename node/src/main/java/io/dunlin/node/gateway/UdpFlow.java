@@ -17,21 +17,21 @@ import java.util.function.Consumer;
 import jdk.net.ExtendedSocketOptions;
 
 /**
- * Datagrams between a port of a workload and one of the outside, over a socket of the host that is connected to the latter: so the kernel takes nobody else's, and says when nobody listens.
- * For the thread of {@link HostSockets}.
+ * Proxies a UDP flow between a workload and an external host. The host socket is connected to the target, so the kernel
+ * filters out other senders and reports closed ports. Confined to the {@link HostSockets} thread.
  */
 final class UdpFlow implements HostSockets.Owner {
-    // As Linux's NAT: nf_conntrack_udp_timeout, and _timeout_stream once there was an answer
+    // The idle timeouts of Linux's NAT: nf_conntrack_udp_timeout, and nf_conntrack_udp_timeout_stream after a reply.
     private static final long UNANSWERED = Duration.ofSeconds(30).toNanos();
     private static final long ANSWERED = Duration.ofMinutes(2).toNanos();
 
-    /** A flow has so many datagrams carried before others have their turn. */
+    /** The maximum number of datagrams to forward before yielding to other sockets. */
     private static final int MOST_AT_ONCE = 64;
 
-    /** As far as the length field of a UDP header goes, which the second half of a quoted one begins with. */
+    /** The second word of the UDP header quoted in an ICMP error: a length of 8 and no checksum. */
     private static final int LENGTH_IN_QUOTE = 8 << 16;
 
-    /** The heap that a flow takes with its channel, in bytes. */
+    /** The heap usage of a flow including its channel, in bytes. */
     private static final int MEMORY = 1024;
 
     private final HostSockets sockets;
@@ -58,7 +58,7 @@ final class UdpFlow implements HostSockets.Owner {
         this.channel = channel;
     }
 
-    /** Sends a datagram, from the port that earlier ones of the flow left from. */
+    /** Sends a datagram from the flow's host socket, which is opened on first use. */
     static void send(
             HostSockets sockets,
             BufferBudget budget,
@@ -72,7 +72,8 @@ final class UdpFlow implements HostSockets.Owner {
         UdpFlow known = guest.flows().get(flow);
         try {
             (known == null ? open(sockets, budget, guest, flow, toWorkload) : known).send(data);
-        } catch (IOException | RuntimeException e) { // the latter where the host lacks that IP version
+            // a RuntimeException means that the host does not support this IP version
+        } catch (IOException | RuntimeException e) {
             toWorkload.accept(Unreachable.HOST.answer(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
         }
     }
@@ -88,8 +89,8 @@ final class UdpFlow implements HostSockets.Owner {
         try {
             var opened = new UdpFlow(sockets, budget, guest, flow, toWorkload, channel);
             if (channel.supportedOptions().contains(ExtendedSocketOptions.IP_DONTFRAGMENT)) {
-                // Where the path carries less than the overlay, routers cut the datagram: the workload hears nothing of
-                // it
+                // Let routers fragment the datagram if the path MTU is below the overlay's, because the workload would
+                // not see the ICMP error.
                 channel.setOption(ExtendedSocketOptions.IP_DONTFRAGMENT, false);
             }
             var _ = channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()));
@@ -108,9 +109,9 @@ final class UdpFlow implements HostSockets.Owner {
     private void send(byte[] data) throws IOException {
         lastUsed = sockets.now();
         try {
-            var _ = channel.write(ByteBuffer.wrap(data)); // what finds no room is lost, as on any network
+            var _ = channel.write(ByteBuffer.wrap(data)); // dropped if the socket buffer is full
         } catch (PortUnreachableException e) {
-            refused(); // the one before
+            refused(); // the error refers to an earlier datagram
         }
     }
 
@@ -118,7 +119,7 @@ final class UdpFlow implements HostSockets.Owner {
     public void ready() {
         byte[] buffer = sockets.buffer();
         if (!channel.isOpen()) {
-            return; // ended in the same round
+            return; // closed earlier in this selector round
         }
         try {
             for (int i = 0; i < MOST_AT_ONCE; i++) {
@@ -161,7 +162,7 @@ final class UdpFlow implements HostSockets.Owner {
         try {
             channel.close();
         } catch (IOException e) {
-            // it is of no use either way
+            // the socket is unusable regardless
         }
     }
 }

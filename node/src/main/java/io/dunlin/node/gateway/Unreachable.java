@@ -7,13 +7,13 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import java.nio.ByteBuffer;
 
-/** Why a packet does not get to where it was to go: the codes of ICMP's "destination unreachable" (RFC 792, RFC 1812, RFC 4443 section 3.1). */
+/** The codes of the ICMP "destination unreachable" message (RFC 792, RFC 1812, RFC 4443 section 3.1). */
 enum Unreachable {
     HOST(1, 3),
     PORT(3, 4),
     PROHIBITED(13, 1);
 
-    /** All that an error has to quote behind the IP header, in both versions; the ports are in it. */
+    /** The number of bytes after the IP header that an error must quote in both IP versions. They include the ports. */
     static final int QUOTED = 8;
 
     private final int code;
@@ -25,9 +25,9 @@ enum Unreachable {
     }
 
     /**
-     * Writes the news for whoever sent the packet, as if they came from where it was to go.
+     * Builds the ICMP error for the sender of a packet, with the packet's destination as the source address.
      *
-     * @param beginning the packet's first bytes behind its IP header
+     * @param beginning the first bytes after the packet's IP header
      */
     IpPacket answer(IpAddress client, IpAddress target, int protocol, byte[] beginning) {
         ByteBuffer quoted = new IpPacket(client, target, protocol, ByteBuffer.wrap(beginning)).bytes();
@@ -40,7 +40,7 @@ enum Unreachable {
                 target, client, isIpv4 ? IpProtocol.ICMP : IpProtocol.ICMPV6, ByteBuffer.wrap(message.toArray()));
     }
 
-    /** The same for a datagram, and for a TCP segment, whose sequence number the sender looks at. */
+    /** Builds the ICMP error for a UDP datagram or a TCP segment. A TCP sender validates the quoted sequence number. */
     IpPacket answer(Flow flow, int protocol, int sequence) {
         byte[] ports = ByteBuffer.allocate(QUOTED)
                 .putShort((short) flow.clientPort())

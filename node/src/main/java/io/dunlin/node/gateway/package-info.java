@@ -1,7 +1,9 @@
 /**
- * The way from workloads to the world beyond the overlay: their packets end in the node's own TCP and UDP, and what they carry goes on through the host's sockets.
+ * Egress from workloads to hosts outside the overlay. Their TCP and UDP flows are terminated in the node's user-space
+ * stack, and proxied through the host's sockets.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.gateway;

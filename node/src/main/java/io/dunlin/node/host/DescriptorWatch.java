@@ -12,8 +12,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Waits for sockets that the JDK has no channel for, and so no selector. Its thread does nothing but wait: what is ready is served on the thread of {@link HostSockets}, which also calls all
- * methods here.
+ * Polls sockets for which the JDK has no selectable channel. Its own thread only waits; ready sockets are served on the
+ * {@link HostSockets} thread, which also calls all methods of this class.
  */
 final class DescriptorWatch {
     private static final int FOR_EVER = -1;
@@ -23,13 +23,13 @@ final class DescriptorWatch {
     private final Poller poller;
     private final Map<Pollable, HostSockets.Owner> owners = new LinkedHashMap<>();
 
-    /** For the thread. */
+    /** Pending changes, which the polling thread applies. */
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
 
     private final Thread thread;
     private volatile boolean isClosed;
 
-    /** Of what the poller watches. */
+    /** A change to the set of sockets that the poller watches. */
     private interface Change {
         void run() throws IOException;
     }
@@ -53,7 +53,7 @@ final class DescriptorWatch {
         change(() -> poller.add(socket, _ -> serve(owner)));
     }
 
-    /** @param close runs when nobody waits for the socket any more */
+    /** @param close runs once the poller has stopped watching the socket */
     void remove(Pollable socket, Runnable close) {
         if (owners.remove(socket) != null) {
             change(() -> {
@@ -75,7 +75,7 @@ final class DescriptorWatch {
         return List.copyOf(owners.values());
     }
 
-    /** Waits until it is served, as it would be ready again at once. */
+    /** Blocks until the socket has been served, because it would otherwise be reported as ready again immediately. */
     private int serve(HostSockets.Owner owner) throws IOException {
         return sockets.call(() -> {
             owner.ready();
@@ -102,17 +102,17 @@ final class DescriptorWatch {
         try {
             change.run();
         } catch (IOException | RuntimeException e) {
-            errors.record("host's descriptors", e);
+            errors.record("host descriptors", e);
         }
     }
 
-    /** Has the thread end, when it has closed what was removed. */
+    /** Makes the thread exit after it has closed the removed sockets. */
     void close() {
         isClosed = true;
         poller.raise();
     }
 
-    /** Returns when the thread has ended. Any thread. */
+    /** Waits for the thread to exit. Thread-safe. */
     void join() throws InterruptedException {
         if (!Thread.currentThread().equals(thread)) {
             thread.join();

@@ -27,22 +27,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread that has the host's sockets. It waits for all of them and for what other threads want of it, and never for one connection, so an idle one costs no more than its socket and some
- * fields.
+ * The event loop for the host's sockets. One thread multiplexes all sockets and the tasks that other threads submit. It
+ * never blocks on a single connection, so an idle connection costs only its socket and a few fields.
  */
 public final class HostSockets implements Runnable, AutoCloseable {
-    /** The thread looks this often for what has been silent too long. */
+    /** The interval between sweeps for idle flows, in nanoseconds. */
     private static final long SWEEP = Duration.ofSeconds(5).toNanos();
 
     private static final long ADDRESSES_LAST = Duration.ofSeconds(1).toNanos();
 
-    /** Datagrams that wait for the thread; more are lost, as on any network. */
+    /** The maximum number of bytes of queued datagrams. Further datagrams are dropped. */
     private static final int MOST_WAITING = 4 << 20;
 
-    /** What an empty one counts for. */
+    /** The overhead charged for each queued datagram, in bytes. */
     private static final int EACH = 64;
 
-    /** The most that is read or written at once. */
+    /** The maximum number of bytes to read or write at once. */
     private static final int BUFFER = 1 << 17;
 
     private final Selector selector;
@@ -54,13 +54,13 @@ public final class HostSockets implements Runnable, AutoCloseable {
     private volatile boolean isClosed;
     private volatile boolean isAsleep;
 
-    /** Null before it runs. */
+    /** The event loop's thread, or null before it has been started. */
     private volatile @Nullable Thread thread;
 
-    /** Null before it is needed. Written by the thread. */
+    /** The poller for non-JDK sockets, or null until it is needed. Written by the event loop's thread. */
     private volatile @Nullable DescriptorWatch descriptors;
 
-    // the thread's own
+    // Confined to the event loop's thread.
     private final byte[] buffer = new byte[BUFFER];
     private final Queue<Later> later = new PriorityQueue<>(Comparator.comparingLong(Later::nanos));
 
@@ -69,22 +69,25 @@ public final class HostSockets implements Runnable, AutoCloseable {
 
     private record Later(long nanos, Runnable task) {}
 
-    /** What has a socket here. All of it runs on the thread. */
+    /** The handler of a registered socket. All methods are called on the event loop's thread. */
     public interface Owner {
-        /** The socket has become ready for something that was asked for. */
+        /** Called when the socket is ready for an operation of interest. */
         void ready();
 
-        /** Time has passed. */
+        /** Called periodically, so that the handler can expire idle state. */
         default void sweep(long nowNanos) {}
 
-        /** Ends it at once. */
+        /** Closes the socket immediately. */
         void end();
     }
 
-    /** Runs code in the node's own network namespace, where threads that it starts and their sockets are then. */
+    /**
+     * Runs code in the node's own network namespace. Threads that the code starts, and their sockets, inherit that
+     * namespace.
+     */
     @FunctionalInterface
     public interface Inside {
-        /** In the one that the calling thread is in. */
+        /** Runs code in the namespace of the calling thread. */
         Inside HERE = new Inside() {
             @Override
             public <T> T call(Callable<T> code) throws IOException {
@@ -95,36 +98,39 @@ public final class HostSockets implements Runnable, AutoCloseable {
         <T> T call(Callable<T> code) throws IOException;
     }
 
-    /** @param nanoClock monotonic, from any origin */
+    /** @param nanoClock a monotonic clock with an arbitrary origin */
     public HostSockets(LongSupplier nanoClock, ErrorLog errors) throws IOException {
         this.selector = Selector.open();
         this.nanoClock = nanoClock;
         this.errors = errors;
     }
 
-    /** Makes one with a thread. */
+    /** Creates an event loop and starts its thread. */
     public static HostSockets start(String node, Inside inside, LongSupplier nanoClock, ErrorLog errors)
             throws IOException {
         var sockets = new HostSockets(nanoClock, errors);
         var thread = Thread.ofPlatform().name("dunlin-host-" + node).daemon().unstarted(sockets);
         sockets.thread = thread;
         return inside.call(() -> {
-            thread.start(); // where its sockets are to be
+            thread.start(); // the thread inherits the namespace in which its sockets must be opened
             return sockets;
         });
     }
 
-    /** Where the sockets' owners record failures. */
+    /** Returns the log in which socket handlers record failures. */
     public ErrorLog errors() {
         return errors;
     }
 
-    /** Whether the thread waits, and would have to be woken. Any thread. */
+    /** Returns whether the event loop is blocked and would have to be woken up. Thread-safe. */
     public boolean isAsleep() {
         return isAsleep;
     }
 
-    /** Has the thread do something soon. Any thread; it must be bounded how often. */
+    /**
+     * Submits a task to the event loop. Thread-safe. The queue is unbounded, so the caller must limit its pending
+     * tasks.
+     */
     public void execute(Runnable task) {
         tasks.add(task);
         if (!Thread.currentThread().equals(thread) && isCalled.compareAndSet(false, true)) {
@@ -133,9 +139,9 @@ public final class HostSockets implements Runnable, AutoCloseable {
     }
 
     /**
-     * The same for a datagram.
+     * Submits a task that holds a datagram of the given size. Thread-safe.
      *
-     * @return false if too many wait already
+     * @return false if too many bytes are already queued
      */
     public boolean execute(int bytes, Runnable task) {
         int cost = bytes + EACH;
@@ -150,12 +156,12 @@ public final class HostSockets implements Runnable, AutoCloseable {
         return true;
     }
 
-    /** Has the thread do something, and returns what came of it. Not for the thread itself. */
+    /** Runs a task on the event loop and waits for its result. Must not be called on the event loop's thread. */
     public <T> T call(Callable<T> task) throws IOException {
         var future = new FutureTask<>(task);
         execute(future);
         if (isClosed) {
-            close(); // the thread may have ended before it saw the task
+            close(); // the thread may have exited before it saw the task
             runTasks();
         }
         try {
@@ -168,22 +174,25 @@ public final class HostSockets implements Runnable, AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("the node is ending", e);
+            throw new IOException("the node is shutting down", e);
         }
     }
 
-    /** Has the thread do something when some time has passed. On the thread. */
+    /** Schedules a task to run after a delay. Must be called on the event loop's thread. */
     public void after(Duration time, Runnable task) {
         later.add(new Later(now() + time.toNanos(), task));
     }
 
-    /** Watches a socket. On the thread. */
+    /** Registers a channel. Must be called on the event loop's thread. */
     public SelectionKey register(SelectableChannel channel, int operations, Owner owner) throws IOException {
         channel.configureBlocking(false);
         return channel.register(selector, operations, owner);
     }
 
-    /** Watches a socket that the JDK has no channel for, until it is {@linkplain #release released}. On the thread. */
+    /**
+     * Registers a socket for which the JDK has no channel, until it is {@linkplain #release released}. Must be called
+     * on the event loop's thread.
+     */
     public void register(Pollable socket, Owner owner) throws IOException {
         DescriptorWatch watch = descriptors;
         if (watch == null) {
@@ -193,7 +202,10 @@ public final class HostSockets implements Runnable, AutoCloseable {
         watch.add(socket, owner);
     }
 
-    /** Watches such a socket no more, and then closes it. On the thread. */
+    /**
+     * Unregisters a socket for which the JDK has no channel, and then closes it. Must be called on the event loop's
+     * thread.
+     */
     public void release(Pollable socket, Runnable close) {
         DescriptorWatch watch = descriptors;
         if (watch != null) {
@@ -201,12 +213,12 @@ public final class HostSockets implements Runnable, AutoCloseable {
         }
     }
 
-    /** Lends room for data on its way, until the thread does something else. */
+    /** Returns a shared scratch buffer, which is valid only until the current handler or task returns. */
     public byte[] buffer() {
         return buffer;
     }
 
-    /** The addresses of this host, as they were at most a second ago. On the thread. */
+    /** Returns the addresses of this host, cached for at most a second. Must be called on the event loop's thread. */
     public List<InetAddress> addresses() throws SocketException {
         if (addresses.isEmpty() || now() - addressesRead > ADDRESSES_LAST) {
             addresses = NetworkInterface.networkInterfaces()
@@ -229,10 +241,10 @@ public final class HostSockets implements Runnable, AutoCloseable {
             try {
                 select();
             } catch (IOException e) {
-                errors.record("host's sockets", e);
+                errors.record("host sockets", e);
             }
             isAsleep = false;
-            isCalled.set(false); // before the look: what comes later calls again
+            isCalled.set(false); // reset first, so that any later task wakes the selector again
             runTasks();
             while (!later.isEmpty() && later.element().nanos() - now() <= 0) {
                 guarded(later.remove().task());
@@ -247,12 +259,12 @@ public final class HostSockets implements Runnable, AutoCloseable {
         try {
             selector.close();
         } catch (IOException e) {
-            errors.record("host's sockets", e);
+            errors.record("host sockets", e);
         }
     }
 
     private synchronized void runTasks() {
-        for (int i = tasks.size(); i > 0; i--) { // what these ask for has its turn after the sockets
+        for (int i = tasks.size(); i > 0; i--) { // tasks submitted by these tasks run after the next select
             Runnable task = tasks.poll();
             if (task != null) {
                 guarded(task);
@@ -290,16 +302,16 @@ public final class HostSockets implements Runnable, AutoCloseable {
                 .toList();
     }
 
-    /** One connection's failure is not the others'. */
+    /** Runs a task and logs any failure, so that one connection cannot break the others. */
     private void guarded(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            errors.record("host's sockets", e);
+            errors.record("host sockets", e);
         }
     }
 
-    /** Ends all sockets, and returns when they have ended. */
+    /** Closes all sockets and waits for the event loop to exit. */
     @Override
     public void close() {
         isClosed = true;

@@ -1,7 +1,8 @@
 /**
- * The sockets that the node has on its host for others: for clients that call published ports, and for workloads that reach the outside.
+ * The event loop for the host sockets that carry traffic of published ports and egress traffic of workloads.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.host;

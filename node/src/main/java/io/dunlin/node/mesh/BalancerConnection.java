@@ -9,9 +9,12 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The connection of a trusted load balancer until its PROXY protocol header has named the client. It is reset over a broken header or a late one. On the thread of {@link HostSockets}. */
+/**
+ * A connection from a trusted load balancer whose PROXY protocol header has not been read completely. The connection is
+ * reset if the header is malformed or late. Confined to the {@link HostSockets} thread.
+ */
 final class BalancerConnection implements HostSockets.Owner {
-    /** The most heap that one takes with its channel, in bytes. */
+    /** The maximum heap usage of one instance including its channel, in bytes. */
     static final int MEMORY = ProxyHeader.MOST + 1024;
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -19,9 +22,9 @@ final class BalancerConnection implements HostSockets.Owner {
     /** Takes the connection over when its header is complete. */
     interface Next {
         /**
-         * Leads the client on.
+         * Forwards the client's connection to a backend.
          *
-         * @param begun what has been read behind the header
+         * @param begun the bytes that were read after the header
          */
         void lead(SocketChannel client, Caller caller, byte[] begun);
     }
@@ -32,14 +35,17 @@ final class BalancerConnection implements HostSockets.Owner {
     private final Next next;
     private final Consumer<HostSockets.Owner> ended;
 
-    /** Null when the connection is led on or reset: the timer may keep this object for some seconds more, and is not to keep the decoder. */
+    /**
+     * The header decoder. It is cleared once the connection is forwarded or reset, because the timer may keep this
+     * object reachable for a few more seconds.
+     */
     private @Nullable ProxyHeader header = new ProxyHeader();
 
     /**
-     * Begins to wait.
+     * Starts waiting for the header.
      *
-     * @param balancer counts as the client if the header names none
-     * @param ended is told when the connection is led on or reset
+     * @param balancer the load balancer's addresses, which are used if the header identifies no client
+     * @param ended called when the connection is forwarded or reset
      */
     BalancerConnection(
             HostSockets sockets, SocketChannel socket, Caller balancer, Next next, Consumer<HostSockets.Owner> ended)

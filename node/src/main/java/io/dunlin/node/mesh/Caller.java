@@ -2,5 +2,8 @@ package io.dunlin.node.mesh;
 
 import java.net.InetSocketAddress;
 
-/** A client's call of a published port: who it comes from, and the address that was called, which is the port's own or that of a load balancer in front of it. */
+/**
+ * The addresses of a client's connection to a published port: the client's own, and the one it connected to, which
+ * belongs to the port or to a load balancer in front of it.
+ */
 record Caller(InetSocketAddress client, InetSocketAddress called) {}

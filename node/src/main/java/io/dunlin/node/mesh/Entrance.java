@@ -9,17 +9,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where clients enter a network: the endpoint that the node has there for them.
+ * The node's ingress endpoint in a network, from which it connects to backends on behalf of external clients.
  *
- * @param overlay dials
- * @param subnets of the network, whose addresses are its endpoints'
+ * @param overlay the endpoint's user-space socket stack
+ * @param subnets the network's subnets, whose addresses are reserved for its endpoints
  */
 public record Entrance(SocketHost overlay, List<Cidr> subnets) {
     public Entrance {
         subnets = List.copyOf(subnets);
     }
 
-    /** Whether backends can be shown a client's own address, and answer it. */
+    /**
+     * Returns whether the client's address can be preserved as the source address, so that the backend's replies can be
+     * routed back to it.
+     */
     boolean canShow(InetSocketAddress client, Target target) {
         IpAddress address = IpAddress.of(client.getAddress());
         return address.isIpv4() == target.address().isIpv4()
@@ -30,14 +33,17 @@ public record Entrance(SocketHost overlay, List<Cidr> subnets) {
                 && subnets.stream().noneMatch(subnet -> subnet.contains(address));
     }
 
-    /** Dials from the client's own address and port. Empty: a connection from there to the target has not ended yet. */
+    /**
+     * Connects to the target from the client's own address and port. Returns empty if an earlier connection with the
+     * same four-tuple is still open.
+     */
     Optional<TcpConnection> dialAs(InetSocketAddress client, Target target) {
         IpAddress address = IpAddress.of(client.getAddress());
         return overlay.withTcp(tcp -> Optional.ofNullable(
                 tcp.connectFrom(address, client.getPort(), target.address(), target.port(), () -> {})));
     }
 
-    /** Dials from the address that the node has in the network. Empty: no port is free. */
+    /** Connects to the target from the ingress endpoint's address. Returns empty if no local port is free. */
     Optional<TcpConnection> dial(Target target) {
         return overlay.withTcp(tcp -> Optional.ofNullable(tcp.connect(target.address(), target.port(), 0, () -> {})));
     }

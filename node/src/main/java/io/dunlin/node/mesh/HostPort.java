@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port of this host that leads to a service. While it leads nowhere it is closed, and the host's own TCP and UDP refuse at once. On the thread of {@link HostSockets}, but for {@link #become} and
- * {@link #trouble}.
+ * A host port that forwards to a service. While it has no targets it does not listen, so the kernel refuses clients
+ * immediately. Confined to the {@link HostSockets} thread, except for {@link #become} and {@link #trouble}.
  */
 public abstract sealed class HostPort permits TcpPort, UdpPort {
     final HostSockets sockets;
@@ -22,23 +22,26 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
     private boolean isClosed;
     private int turn;
 
-    /** The port that the host has; 0: the system has not chosen one yet. */
+    /** The bound port number, or 0 if the kernel has not assigned one yet. */
     private volatile int number;
 
-    /** Replaced as a whole: a client whose target only moves from one part to the other stays. */
+    /**
+     * The current targets. They are replaced atomically, so a client is not dropped when its target only moves between
+     * the two collections.
+     */
     private volatile Leads leads = new Leads(List.of(), Set.of());
 
     private volatile @Nullable String trouble;
 
     /**
-     * Where a port leads.
+     * The targets of a port.
      *
-     * @param next new clients, in turn
-     * @param all clients that are there: a set, as each of their packets asks
+     * @param next the targets for new clients, in round-robin order
+     * @param all the targets that existing clients may keep; a set, because it is queried for every packet
      */
     private record Leads(List<Target> next, Set<Target> all) {}
 
-    /** Describes a port that is not open yet. */
+    /** Creates a port that is not yet open. */
     HostPort(HostSockets sockets, Entrance entrance, PublishedPort port) {
         this.sockets = sockets;
         this.entrance = entrance;
@@ -46,7 +49,7 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         this.number = port.published();
     }
 
-    /** Describes one of the port's protocol, which is not open yet. */
+    /** Creates an unopened port of the subclass that handles the given protocol. */
     public static HostPort of(HostSockets sockets, Entrance entrance, PublishedPort port) {
         return port.protocol() == IpProtocol.TCP
                 ? new TcpPort(sockets, entrance, port)
@@ -54,9 +57,9 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
     }
 
     /**
-     * Takes the port, unless it is here already.
+     * Binds the port, unless it is already bound.
      *
-     * @throws IOException if another program has it
+     * @throws IOException if another process has bound it
      */
     public final void open() throws IOException {
         if (isClosed) {
@@ -67,20 +70,21 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         } catch (BindException e) {
             throw String.valueOf(e.getMessage()).contains("in use")
                     ? new IOException(
-                            "another program on this host listens there: end that, or publish another port", e)
+                            "the port is in use by another program on this host: stop that program, or publish another port",
+                            e)
                     : e;
         }
     }
 
-    /** Leads to others from now on; none: it is closed until there are some. Any thread. */
+    /** Replaces the targets. With no targets, the port stops listening until it has some again. Thread-safe. */
     public final void become(List<Target> now) {
         become(now, List.of());
     }
 
     /**
-     * The same for a port whose clients may keep another target.
+     * Replaces the targets, and lets existing clients keep additional ones. Thread-safe.
      *
-     * @param kept where clients stay that are there, beside {@code now}
+     * @param kept the targets, in addition to {@code now}, that existing clients may keep using
      */
     public final void become(List<Target> now, List<Target> kept) {
         var all = new HashSet<>(now);
@@ -89,7 +93,7 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         sockets.execute(this::settle);
     }
 
-    /** Why it has to be opened anew; empty: it has not. Any thread. */
+    /** Returns the error that requires the port to be reopened, or empty if it works. Thread-safe. */
     public final Optional<String> trouble() {
         return Optional.ofNullable(trouble);
     }
@@ -114,7 +118,10 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         return leads.all().contains(target);
     }
 
-    /** Where the next client is led: to one of its IP version, if there is any. Null: nowhere any more. */
+    /**
+     * Returns the target for the next client, preferring one with the client's IP version, or null if there are no
+     * targets.
+     */
     final @Nullable Target next(boolean isIpv4) {
         List<Target> all = leads.next();
         if (all.isEmpty()) {
@@ -130,23 +137,23 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         return all.get(first % all.size());
     }
 
-    /** Closes the port, and breaks off what came in by it. */
+    /** Closes the port and resets its connections. */
     public final void close() throws IOException {
         isClosed = true;
         stopListening();
         endClients();
     }
 
-    /** The same where nobody can mend what fails. */
+    /** Closes the port and ignores failures, for callers that cannot handle them. */
     public final void end() {
         try {
             close();
         } catch (IOException e) {
-            // it is gone
+            // the socket is closed regardless
         }
     }
 
-    /** The port's number on the host; 0: the system has not chosen one yet. Any thread. */
+    /** Returns the bound port number, or 0 if the kernel has not assigned one yet. Thread-safe. */
     public final int number() {
         return number;
     }

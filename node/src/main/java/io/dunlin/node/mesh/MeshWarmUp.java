@@ -25,19 +25,19 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exercises published ports, so that the JVM has compiled what clients go through before they come: clients of its own call a port on loopback that leads to a backend on an overlay of
- * two hosts in memory. Nothing leaves the host.
- *
+ * Exercises the published-port code so that the JIT compiler has compiled it before real clients arrive. Synthetic
+ * clients connect to a loopback port that forwards to a backend on an in-memory overlay of two hosts. No traffic leaves
+ * the host.
  * <pre>
- * clients ── loopback ── TcpPort ── a host in memory ── this thread ── another ── backend, which says back what it gets
+ * clients ── loopback ── TcpPort ── in-memory host ── this thread ── in-memory host ── echo backend
  * </pre>
  *
- * <p>Belongs to the thread that makes it.
+ * <p>Confined to the thread that creates it.
  */
 public final class MeshWarmUp implements AutoCloseable {
     private static final IpAddress LOOPBACK = IpAddress.parse("127.0.0.1");
 
-    /** Documentation's addresses (RFC 5737). */
+    /** Addresses reserved for documentation (RFC 5737). */
     private static final IpAddress NEAR = IpAddress.parse("192.0.2.1");
 
     private static final IpAddress FAR = IpAddress.parse("192.0.2.2");
@@ -47,15 +47,18 @@ public final class MeshWarmUp implements AutoCloseable {
     private static final int CLIENTS = 16;
     private static final int BYTES = 200;
 
-    /** After so many questions a client calls anew. */
+    /** The number of requests after which a client reconnects. */
     private static final int QUESTIONS = 16;
 
-    /** As the data path's: what the JVM has seen less often it does not compile for good. */
+    /**
+     * The number of round trips, as in the data path's warm-up. Code that runs less often does not reach the optimizing
+     * compiler.
+     */
     private static final int ROUNDS = 20_000;
 
     private static final int LOOK = 512;
 
-    /** While there is nothing to pass on: the port has a thread of its own, which needs a processor. */
+    /** How long to park when idle, in nanoseconds, so that the port's own thread gets a processor. */
     private static final long NAP = 20_000;
 
     private static final int IDLE_PASSES = 64;
@@ -89,9 +92,9 @@ public final class MeshWarmUp implements AutoCloseable {
     }
 
     /**
-     * Runs to the end, or until it is told to stop.
+     * Runs the warm-up until it completes or {@code stop} returns true.
      *
-     * @return whether it ran to the end
+     * @return whether it ran to completion
      */
     public boolean run(BooleanSupplier stop) throws IOException {
         int answers = 0;
@@ -138,7 +141,9 @@ public final class MeshWarmUp implements AutoCloseable {
         return true;
     }
 
-    /** Has a client take an answer and ask the next question. Returns how many answers it had. */
+    /**
+     * Makes a client read a response and send its next request. Returns 1 if the client made progress, and otherwise 0.
+     */
     private int ask(int client) throws IOException {
         SocketChannel open = clients[client];
         if (open == null) {

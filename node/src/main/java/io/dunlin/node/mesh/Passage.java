@@ -6,12 +6,12 @@ import io.dunlin.tcp.sockets.SocketHost;
 import java.nio.ByteBuffer;
 
 /**
- * What carries all clients of a port.
+ * The resources that all TCP clients of a port share.
  *
- * @param sockets on the host's side
- * @param overlay on the backends' side
- * @param budget limits the memory of all connections of the node
- * @param answers room for short answers, which whoever has the overlay's lock may use
+ * @param sockets the event loop on the host's side
+ * @param overlay the user-space socket stack on the backends' side
+ * @param budget the memory limit for all connections of the node
+ * @param answers a scratch buffer for short responses, guarded by the overlay's lock
  */
 record Passage(HostSockets sockets, SocketHost overlay, BufferBudget budget, ByteBuffer answers) {
     private static final int LONGEST_ANSWER = 1 << 13;

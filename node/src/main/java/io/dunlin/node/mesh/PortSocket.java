@@ -9,14 +9,14 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** What a port has at one address of the host: datagrams of UDP come and go there, or packets of SCTP. On the thread of {@link HostSockets}. */
+/** The socket of a UDP or SCTP port on one address of the host. Confined to the {@link HostSockets} thread. */
 interface PortSocket {
     /**
-     * Opens one, and has the owner called when something arrives.
+     * Opens a socket and registers its owner to be called when data arrives.
      *
-     * @param number 0: the system chooses it
-     * @return null if the host does not have the address, or does not have it yet
-     * @throws BindException if another program has the port there, or only root may have it
+     * @param number the port number, or 0 for an ephemeral port
+     * @return the socket, or null if the address is not, or not yet, assigned to the host
+     * @throws BindException if another process has bound the port, or binding it requires root
      */
     static @Nullable PortSocket open(
             HostSockets sockets, int protocol, InetAddress address, int number, HostSockets.Owner owner)
@@ -26,27 +26,30 @@ interface PortSocket {
                 : UdpPortSocket.open(sockets, address, number, owner);
     }
 
-    /** The port's number. */
+    /** Returns the bound port number. */
     int number();
 
     /**
-     * Takes the next datagram.
+     * Receives the next datagram.
      *
-     * @param into gets it, and is ready to be read
-     * @return who sent it; null: none is there
+     * @param into the buffer to fill, which is left ready for reading
+     * @return the sender's address, or null if no datagram is pending
      */
     @Nullable
     InetSocketAddress receive(ByteBuffer into) throws IOException;
 
     void send(ByteBuffer data, InetSocketAddress client) throws IOException;
 
-    /** Whether an answer shows that the client is there, and not only that somebody has used its address. */
+    /**
+     * Returns whether a backend's reply indicates an established flow, as opposed to a packet whose source address may
+     * have been spoofed.
+     */
     boolean isFromFlow(ByteBuffer answer);
 
     /**
-     * Looks whether something that came later on this host keeps clients from being served.
+     * Checks that no later change on this host prevents clients from being served.
      *
-     * @throws IOException it does; the message says what helps
+     * @throws IOException if one does; the message gives the remedy
      */
     default void check() throws IOException {}
 

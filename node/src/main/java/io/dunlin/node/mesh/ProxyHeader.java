@@ -28,29 +28,37 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of the PROXY protocol, versions 1 and 2, by which a load balancer names the client (HAProxy's doc/proxy-protocol.txt). An instance reads one header that may come in pieces; what
- * version 2 says beside the addresses is passed over. For one thread.
+ * Reads and writes PROXY protocol headers, versions 1 and 2, with which a load balancer passes on the client's address
+ * (HAProxy's doc/proxy-protocol.txt). An instance reads one header, which may arrive in pieces. Version 2 TLVs are
+ * ignored. Not thread-safe.
  */
 final class ProxyHeader {
-    /** The longest header of version 1, with its end of line. */
+    /** The maximum length of a version 1 header, including the line terminator. */
     private static final int MOST_V1 = 107;
 
-    /** The longest header of version 2: room for a client's certificate beside the addresses. */
+    /** The maximum length of a version 2 header, which leaves space for a client certificate after the addresses. */
     static final int MOST = 4096;
 
-    /** What the library allows in any case: the fixed part and the longest addresses, which are those of Unix sockets. */
+    /**
+     * The length that Netty's decoder allows in addition to the TLVs: the fixed part and the longest addresses, which
+     * are those of Unix sockets.
+     */
     private static final int ADDRESSES = 16 + 216;
 
-    /** Everything is on the heap, so a header that never ends needs no release. */
+    /** A heap allocator, so that the buffers of an incomplete header need not be released. */
     private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
 
     private final EmbeddedChannel channel =
-            channel(new KeepOpen(), new HAProxyMessageDecoder(MOST - ADDRESSES)); // which is for a pipeline alone
+            // the decoder works only inside a pipeline
+            channel(new KeepOpen(), new HAProxyMessageDecoder(MOST - ADDRESSES));
 
     private int taken;
     private @Nullable Caller named;
 
-    /** The decoder closes its channel over a broken header, and would then try to decode the rest. */
+    /**
+     * Keeps the channel open. The decoder closes it on a malformed header, and would then try to decode the remaining
+     * bytes.
+     */
     private static final class KeepOpen extends ChannelOutboundHandlerAdapter {
         @Override
         public void close(ChannelHandlerContext context, ChannelPromise promise) {
@@ -66,10 +74,10 @@ final class ProxyHeader {
     }
 
     /**
-     * Takes the header's next bytes, and leaves those behind its end.
+     * Consumes the next bytes of the header, and leaves any bytes after the header in the buffer.
      *
-     * @return whether it is complete
-     * @throws ProtocolException if this is no header, or too long a one
+     * @return whether the header is complete
+     * @throws ProtocolException if the header is malformed or too long
      */
     boolean take(ByteBuffer data) throws ProtocolException {
         var piece = new byte[data.remaining()];
@@ -88,7 +96,7 @@ final class ProxyHeader {
             }
             return true;
         } catch (DecoderException | IllegalArgumentException e) {
-            var broken = new ProtocolException("no PROXY header: " + e.getMessage());
+            var broken = new ProtocolException("invalid PROXY header: " + e.getMessage());
             broken.initCause(e);
             throw broken;
         }
@@ -99,7 +107,8 @@ final class ProxyHeader {
         int behind = rest == null ? 0 : rest.readableBytes();
         data.position(data.position() - behind);
         if (message.protocolVersion() == HAProxyProtocolVersion.V1 && taken - behind > MOST_V1) {
-            throw new ProtocolException("a PROXY header of " + (taken - behind) + " bytes: allowed are " + MOST_V1);
+            throw new ProtocolException(
+                    "PROXY header of " + (taken - behind) + " bytes is too long: expected at most " + MOST_V1);
         }
         named = caller(message);
     }
@@ -118,12 +127,15 @@ final class ProxyHeader {
         return new InetSocketAddress(IpAddress.parse(address).toInetAddress(), port);
     }
 
-    /** Who calls, when the header is complete. Empty: the balancer speaks for itself, as in health checks, or for a client without IP address. */
+    /**
+     * Returns the addresses from the complete header. Returns empty if the load balancer connected on its own behalf,
+     * as for a health check, or for a client without an IP address.
+     */
     Optional<Caller> caller() {
         return Optional.ofNullable(named);
     }
 
-    /** Writes a header. */
+    /** Encodes a header. */
     static byte[] of(PortOptions.Proxy version, Caller caller) {
         if (version == PortOptions.Proxy.NONE) {
             return new byte[0];
@@ -148,7 +160,10 @@ final class ProxyHeader {
         }
     }
 
-    /** A header has addresses of one IP version: beside one of IPv6, an IPv4 address is written in its mapped form. */
+    /**
+     * Formats an address. Both addresses of a header must have the same IP version, so an IPv4 address next to an IPv6
+     * address is written in IPv4-mapped form.
+     */
     private static String text(InetAddress address, boolean isIpv4) {
         String text = IpAddress.of(address).toString();
         return isIpv4 || !(address instanceof Inet4Address) ? text : "::ffff:" + text;

@@ -13,10 +13,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SCTP packets of clients, whole: the host has no part in their associations, which are between client and backend. Damaged packets are passed over, so a client gets no backend by one.
+ * A raw socket that forwards clients' SCTP packets whole. The host does not terminate the associations, which run
+ * between client and backend. Corrupt packets are dropped, so they never cause a backend to be assigned.
  */
 final class SctpPortSocket implements PortSocket {
-    /** So many are passed over at once. */
+    /** The maximum number of corrupt packets to skip in one call. */
     private static final int MOST_DAMAGED = 64;
 
     private final HostSockets sockets;
@@ -34,7 +35,7 @@ final class SctpPortSocket implements PortSocket {
             throws IOException {
         Optional<String> obstacle = Linux.unavailableReason();
         if (obstacle.isPresent()) {
-            throw new IOException("port " + number + "/sctp takes raw sockets of Linux: " + obstacle.get());
+            throw new IOException("port " + number + "/sctp requires Linux raw sockets: " + obstacle.get());
         }
         if (address.isLinkLocalAddress()) {
             return null;
@@ -68,7 +69,7 @@ final class SctpPortSocket implements PortSocket {
                 return new InetSocketAddress(from.toInetAddress(), SctpPacket.sourcePort(into));
             }
         }
-        return null; // others have their turn
+        return null; // yield to the other sockets
     }
 
     @Override
@@ -84,7 +85,10 @@ final class SctpPortSocket implements PortSocket {
         return answer.remaining() >= SctpPacket.LENGTH && !SctpPacket.isOfNone(SctpPacket.chunkType(answer));
     }
 
-    /** The kernel loads its SCTP as soon as any program on the host asks for it. */
+    /**
+     * Checks that the kernel's own SCTP is not loaded. The kernel loads it as soon as any program on the host opens an
+     * SCTP socket.
+     */
     @Override
     public void check() throws IOException {
         SctpSocket.requireKernelWithout(number);

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Where a published port leads SCTP, which virtual IPs do not carry: to the backends themselves.
+ * The targets of a published SCTP port. Virtual IPs do not support SCTP, so the targets are the backends themselves.
  *
- * @param next where new associations go, in turn: a backend's share of the list is its weight
- * @param kept where an association stays that is there, whatever would be chosen for a new one
+ * @param next the targets for new associations, in round-robin order; each backend appears in proportion to its weight
+ * @param kept the targets that existing associations may keep, even if new ones would not select them
  */
 public record SctpTargets(List<Target> next, List<Target> kept) {
     /**
-     * Chooses among the backends that a port may lead to.
+     * Selects the targets from the backends that a port may forward to.
      *
      * @param prefersLocal whether new associations stay on this host while it has a healthy backend
-     * @param port the backends' own
+     * @param port the port on the backends
      */
     public static SctpTargets of(
             List<BackendStatus> backends, boolean prefersLocal, Predicate<BackendStatus> isHere, int port) {
@@ -35,7 +35,7 @@ public record SctpTargets(List<Target> next, List<Target> kept) {
     private static List<Target> inTurn(List<BackendStatus> backends, int port) {
         int unit = backends.stream().mapToInt(BackendStatus::weight).reduce(0, SctpTargets::commonDivisor);
         var targets = new ArrayList<Target>();
-        for (int round = 1; round <= Backend.MAX_WEIGHT; round++) { // in turn, as long as they have a share left
+        for (int round = 1; round <= Backend.MAX_WEIGHT; round++) { // interleave the backends until each has its share
             for (BackendStatus backend : backends) {
                 if (backend.weight() >= round * unit) {
                     targets.addAll(targets(backend, port));

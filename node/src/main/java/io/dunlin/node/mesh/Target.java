@@ -2,5 +2,5 @@ package io.dunlin.node.mesh;
 
 import io.dunlin.vxlan.wire.IpAddress;
 
-/** Where a port leads to: a virtual IP of a service with the service's port, or a backend with its own. */
+/** A destination of a published port: a service's virtual IP and port, or a backend's address and port. */
 public record Target(IpAddress address, int port) {}

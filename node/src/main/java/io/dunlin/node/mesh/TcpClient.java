@@ -14,9 +14,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A client's connection, and the one to a backend that it is led on to. What one side breaks off is broken off at the other. On the thread of {@link HostSockets}. */
+/**
+ * Proxies one client connection to a backend connection. A reset on either side is propagated to the other. Confined to
+ * the {@link HostSockets} thread.
+ */
 final class TcpClient implements HostSockets.Owner {
-    /** Not every backend answers a client's own address: its node may be of an earlier release, or its host may have that address itself. */
+    /**
+     * How long to wait for a backend to respond to the client's own address. It may never respond if its node runs an
+     * earlier release, or if its host has that address itself.
+     */
     private static final Duration SILENCE = Duration.ofSeconds(1);
 
     private final Passage passage;
@@ -26,7 +32,7 @@ final class TcpClient implements HostSockets.Owner {
     private final SocketRelay relay;
     private final AtomicBoolean isCalled = new AtomicBoolean();
 
-    /** Whether some thread uses the relay. */
+    /** Whether a thread is currently using the relay. */
     private final AtomicBoolean isCarrying = new AtomicBoolean();
 
     private volatile TcpConnection backend;
@@ -35,11 +41,11 @@ final class TcpClient implements HostSockets.Owner {
     private boolean isEnded;
 
     /**
-     * Begins to carry.
+     * Starts relaying.
      *
-     * @param first goes to the backend before what the client sends from here on
-     * @param backend being connected
-     * @param ended is told of its end
+     * @param first the bytes to send to the backend before any further client data
+     * @param backend the backend connection, whose handshake is in progress
+     * @param ended called when the connection has closed
      */
     TcpClient(Passage passage, SocketChannel client, byte[] first, TcpConnection backend, Consumer<TcpClient> ended)
             throws IOException {
@@ -49,7 +55,8 @@ final class TcpClient implements HostSockets.Owner {
         this.ended = ended;
         this.relay = new SocketRelay(passage.overlay(), client, first);
         this.key = passage.sockets().register(client, 0, this);
-        client.setOption(StandardSocketOptions.TCP_NODELAY, true); // who wrote the bytes has decided how to cut them
+        // the original sender has already decided when to flush
+        client.setOption(StandardSocketOptions.TCP_NODELAY, true);
         listen();
     }
 
@@ -60,10 +67,13 @@ final class TcpClient implements HostSockets.Owner {
             backend.onChange(this::changed);
             return true;
         });
-        call(); // it may have changed before
+        call(); // the state may have changed before the callback was set
     }
 
-    /** Dials from the node's own address if the backend says nothing to the client's. */
+    /**
+     * Reconnects from the ingress endpoint's own address if the backend does not respond to the client's address in
+     * time.
+     */
     void dialAgainIfSilent(Entrance entrance, Target target) {
         var retry = new Redial();
         retry.action = () -> {
@@ -80,7 +90,10 @@ final class TcpClient implements HostSockets.Owner {
         passage.sockets().after(SILENCE, retry);
     }
 
-    /** A timer's task that can let go of its client. Most clients end before it runs, and the budget no longer counts them. */
+    /**
+     * A timer task whose reference to the client can be cleared. Most clients close before it runs, and their memory is
+     * then not counted in the budget.
+     */
     private static final class Redial implements Runnable {
         private @Nullable Runnable action;
 
@@ -94,14 +107,17 @@ final class TcpClient implements HostSockets.Owner {
         }
     }
 
-    /** Something about the backend's connection has changed. Any thread, with the overlay's lock. */
+    /** Handles a state change of the backend connection. Called on any thread, with the overlay's lock held. */
     private void changed() {
         if (relay.isConcerned(backend) && !answer()) {
             call();
         }
     }
 
-    /** Returns whether all there is to carry was a short answer, which has gone to the client without waking another thread. One that is awake has it cheaper. */
+    /**
+     * Tries to write a short response to the client directly, which avoids waking the event loop. If the loop is
+     * already awake, leaving the work to it is cheaper. Returns whether nothing remains to be relayed.
+     */
     private boolean answer() {
         if (!passage.sockets().isAsleep() || !isCarrying.compareAndSet(false, true)) {
             return false;
@@ -126,12 +142,12 @@ final class TcpClient implements HostSockets.Owner {
     }
 
     private void carry() {
-        isCalled.set(false); // before the look: what changes later calls again
+        isCalled.set(false); // reset first, so that any later change schedules another run
         if (isEnded) {
             return;
         }
         if (!isCarrying.compareAndSet(false, true)) {
-            call(); // a worker has brought an answer just now
+            call(); // a worker is writing a response right now
             return;
         }
         try {
@@ -147,7 +163,7 @@ final class TcpClient implements HostSockets.Owner {
                 call();
             }
         } catch (IOException e) {
-            end(); // it broke off on one side, and so it does on the other
+            end(); // propagate the failure of one side to the other
         }
     }
 
@@ -169,7 +185,7 @@ final class TcpClient implements HostSockets.Owner {
         client.close();
     }
 
-    /** Breaks off both sides, so that neither takes what it has for everything. */
+    /** Resets both connections, so that neither peer mistakes a truncated stream for a complete one. */
     @Override
     public void end() {
         if (!isEnded) {
@@ -179,7 +195,7 @@ final class TcpClient implements HostSockets.Owner {
         }
     }
 
-    /** Resets a backend's connection without calling its owner. */
+    /** Resets a backend connection without notifying its owner. */
     static void abort(Passage passage, TcpConnection backend) {
         passage.overlay().withTcp(_ -> {
             backend.onChange(() -> {});
@@ -188,7 +204,7 @@ final class TcpClient implements HostSockets.Owner {
         });
     }
 
-    /** Most clients have gone before the first time. */
+    /** Enables TCP keepalive. This is deferred to the first sweep, because most clients have closed by then. */
     @Override
     public void sweep(long nowNanos) {
         if (!isKeptAlive) {
@@ -196,7 +212,7 @@ final class TcpClient implements HostSockets.Owner {
             try {
                 client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
             } catch (IOException e) {
-                // it is gone
+                // the socket is already closed
             }
         }
     }
@@ -210,12 +226,12 @@ final class TcpClient implements HostSockets.Owner {
         ended.accept(this);
     }
 
-    /** Ends a client's connection by a reset. */
+    /** Closes a client connection with a reset. */
     static void refuse(SocketChannel client) {
         try (client) {
             client.setOption(StandardSocketOptions.SO_LINGER, 0);
         } catch (IOException e) {
-            // it is gone
+            // the socket is already closed
         }
     }
 }

@@ -16,14 +16,48 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Takes clients' connections, and has each led on. */
+/**
+ * A published TCP port of the ingress routing mesh. A connection travels from a client to a backend as follows:
+ * <ol>
+ *   <li>{@link io.dunlin.node.NetworkPorts} opens the port and keeps its {@linkplain Target targets} current: the
+ *       service's virtual IPs in ingress mode, or the local backends in host mode.
+ *   <li>This class accepts the connection on a kernel socket. If it comes from a trusted load balancer, a
+ *       {@link BalancerConnection} first reads the client's address from the PROXY protocol header.
+ *   <li>{@link Entrance} opens a second connection to the next target, through the user-space TCP stack of the node's
+ *       ingress endpoint. Its source is the client's own address and port, unless the port uses SNAT or that address is
+ *       unusable in the overlay; then it is the ingress endpoint's address.
+ *   <li>{@link TcpClient} copies bytes between the two connections with a {@link io.dunlin.tcp.sockets.SocketRelay},
+ *       after an optional PROXY header for the backend. If the backend does not respond to the client's address within
+ *       a second, it reconnects from the ingress endpoint's address.
+ *   <li>A worker takes the stack's packets through {@link io.dunlin.node.path.OutboundPath}, where only the ingress
+ *       endpoint and the egress gateway may use foreign source addresses. For a virtual IP, the
+ *       {@link io.dunlin.lb.Balancer} selects a backend and rewrites the destination. The packet goes to a local
+ *       device, or over VXLAN to the backend's node.
+ *   <li>On that node, {@link io.dunlin.node.path.InboundPath} finds no endpoint for the source address.
+ *       {@code ClientStage} accepts the packet if it is addressed to a backend, and records which VTEP the flow came
+ *       from.
+ *   <li>The backend replies to the client's address. {@code ClientStage} looks up the flow and routes the reply to the
+ *       recorded VTEP.
+ *   <li>Back on the ingress node, the balancer restores the virtual IP as the source, the packet is delivered to the
+ *       ingress endpoint, and the relay writes its payload to the client.
+ * </ol>
+ *
+ * <p>A connection from the ingress endpoint's own address is ordinary overlay traffic, and does not need
+ * {@code ClientStage}. This class is confined to the {@link HostSockets} thread.
+ */
 final class TcpPort extends HostPort implements HostSockets.Owner {
     private static final int BACKLOG = 1024;
 
-    /** One port has no more at a time, as each takes a descriptor. Others wait until one ends. The node's budget may refuse clients earlier. */
+    /**
+     * The maximum number of concurrent connections per port, each of which uses a file descriptor. Further clients wait
+     * in the backlog. The node's memory budget may refuse clients earlier.
+     */
     private static final int MOST_CONNECTIONS = 50_000;
 
-    /** The port rests for so long after the system refused a connection for want of memory or descriptors. */
+    /**
+     * How long the port stops accepting after it has reached the connection limit, or run out of memory or file
+     * descriptors.
+     */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final Set<HostSockets.Owner> clients = new HashSet<>();
@@ -138,7 +172,7 @@ final class TcpPort extends HostPort implements HostSockets.Owner {
         }
     }
 
-    /** Leads a client on of whom something may have been read. */
+    /** Forwards a client connection, including any bytes that have already been read from it. */
     private void lead(SocketChannel client, Caller caller, byte[] begun) throws IOException {
         Target target = next(IpAddress.of(caller.client().getAddress()).isIpv4());
         byte[] header = ProxyHeader.of(port.options().proxy(), caller);
@@ -149,7 +183,7 @@ final class TcpPort extends HostPort implements HostSockets.Owner {
         }
     }
 
-    /** Returns false if nobody can dial. */
+    /** Connects to the target and starts relaying. Returns false if no local port is free. */
     private boolean lead(SocketChannel client, InetSocketAddress from, byte[] first, Target target) throws IOException {
         boolean isShown = !port.options().snat() && entrance.canShow(from, target);
         Optional<TcpConnection> asClient = isShown ? entrance.dialAs(from, target) : Optional.empty();
@@ -161,7 +195,7 @@ final class TcpPort extends HostPort implements HostSockets.Owner {
         try {
             led = new TcpClient(passage, client, first, backend.get(), clients::remove);
         } catch (IOException | RuntimeException e) {
-            TcpClient.abort(passage, backend.get()); // nobody else would ever close it
+            TcpClient.abort(passage, backend.get()); // otherwise the backend connection would leak
             throw e;
         }
         clients.add(led);

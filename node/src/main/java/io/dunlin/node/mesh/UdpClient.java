@@ -11,9 +11,9 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** The datagrams of one client with one backend, or the packets of its SCTP association. On the thread of {@link HostSockets}. */
+/** One client's UDP flow or SCTP association with one backend. Confined to the {@link HostSockets} thread. */
 final class UdpClient {
-    /** So many answers are sent before others have their turn. */
+    /** The maximum number of replies to send before yielding to other sockets. */
     private static final int MOST_AT_ONCE = 64;
 
     private final UdpPort port;
@@ -32,7 +32,10 @@ final class UdpClient {
         this.listener = listener;
     }
 
-    /** Finds a client a backend. Null: there is none, or no port is free. */
+    /**
+     * Selects a backend for a new client and opens a flow to it. Returns null if there is no backend or no free local
+     * port.
+     */
     static @Nullable UdpClient begin(UdpPort port, InetSocketAddress client, UdpListener listener) {
         Target target = port.next(IpAddress.of(client.getAddress()).isIpv4());
         if (target == null) {
@@ -60,7 +63,7 @@ final class UdpClient {
         return own == null ? flows.connect(target.address(), target.port(), this::call) : own;
     }
 
-    /** Whether the port still leads to where this client is led. */
+    /** Returns whether this client's target is still one of the port's targets. */
     boolean isLedWell() {
         return port.leadsTo(target);
     }
@@ -77,7 +80,7 @@ final class UdpClient {
         }
     }
 
-    /** Something has arrived. Any thread. */
+    /** Schedules the delivery of replies that have arrived. Thread-safe. */
     private void call() {
         if (isCalled.compareAndSet(false, true)) {
             port.sockets.execute(this::answer);
@@ -85,7 +88,7 @@ final class UdpClient {
     }
 
     private void answer() {
-        isCalled.set(false); // before the look: what comes later calls again
+        isCalled.set(false); // reset first, so that any later reply schedules another run
         for (int i = 0; i < MOST_AT_ONCE; i++) {
             UdpFlow open = flow;
             byte[] data = open == null ? null : port.entrance.overlay().<byte @Nullable []>withUdp(_ -> open.poll());

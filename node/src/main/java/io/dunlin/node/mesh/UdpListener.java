@@ -13,28 +13,36 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A UDP or SCTP port at one address of the host, and the clients that call it there. On the thread of {@link HostSockets}. */
+/**
+ * A UDP or SCTP port on one address of the host, and the flows of its clients. Confined to the {@link HostSockets}
+ * thread.
+ */
 final class UdpListener implements HostSockets.Owner {
-    // As Linux's NAT: nf_conntrack_udp_timeout, and _timeout_stream once there was an answer
+    // The idle timeouts of Linux's NAT: nf_conntrack_udp_timeout, and nf_conntrack_udp_timeout_stream after a reply.
     private static final long UNANSWERED = Duration.ofSeconds(30).toNanos();
     private static final long ANSWERED = Duration.ofMinutes(2).toNanos();
 
-    /** SCTP asks whether the other side is there every 30 seconds (RFC 9260 section 16), and gives it up after some tries. */
+    /**
+     * The idle timeout of SCTP associations. SCTP sends a heartbeat every 30 seconds (RFC 9260 section 16) and gives up
+     * after several attempts.
+     */
     private static final long ASSOCIATED = Duration.ofMinutes(5).toNanos();
 
-    /** One address has no more clients at a time that were answered, and no more that were not: the one that was silent longest makes room. */
+    /**
+     * The maximum number of replied flows per address, and separately of unreplied flows. When it is reached, the least
+     * recently used flow is evicted.
+     */
     private static final int MOST_CLIENTS = 10_000;
 
-    /** A port has so many datagrams carried before others have their turn. */
+    /** The maximum number of datagrams to forward before yielding to other sockets. */
     private static final int MOST_AT_ONCE = 64;
 
     private final UdpPort port;
 
-    /** Null until it is open. */
+    /** The socket, or null until it is open. */
     private @Nullable PortSocket socket;
 
-    // The one that was silent longest comes first. In two maps: many who only begin do not push out those who have
-    // begun
+    // In least-recently-used order. There are two maps, so that a flood of new flows cannot evict established ones.
     private final Map<InetSocketAddress, UdpClient> beginning = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<InetSocketAddress, UdpClient> answered = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -43,10 +51,10 @@ final class UdpListener implements HostSockets.Owner {
     }
 
     /**
-     * Begins to listen.
+     * Starts listening on the given address.
      *
-     * @return null if the host does not have the address, or does not have it yet
-     * @throws BindException if another program has the port there, or only root may have it
+     * @return the listener, or null if the address is not, or not yet, assigned to the host
+     * @throws BindException if another process has bound the port, or binding it requires root
      */
     static @Nullable UdpListener open(UdpPort port, InetAddress address) throws IOException {
         var opened = new UdpListener(port);
@@ -59,7 +67,7 @@ final class UdpListener implements HostSockets.Owner {
         return opened;
     }
 
-    /** As {@link PortSocket#check}. */
+    /** Delegates to {@link PortSocket#check}. */
     void check() throws IOException {
         if (socket != null) {
             socket.check();
@@ -86,7 +94,7 @@ final class UdpListener implements HostSockets.Owner {
         }
     }
 
-    /** Null: it cannot be led anywhere. */
+    /** Returns the flow of the given client, creating it if necessary, or null if it cannot be forwarded. */
     private @Nullable UdpClient client(InetSocketAddress from) {
         UdpClient known = answered.get(from);
         known = known == null ? beginning.get(from) : known;
@@ -94,7 +102,7 @@ final class UdpListener implements HostSockets.Owner {
             return known;
         }
         if (known != null) {
-            known.end(); // its backend has gone
+            known.end(); // its backend is gone
         }
         UdpClient begun = UdpClient.begin(port, from, this);
         if (begun != null) {
@@ -110,7 +118,7 @@ final class UdpListener implements HostSockets.Owner {
         }
     }
 
-    /** A client has its first answer. */
+    /** Marks a flow as established after its first reply. */
     void settle(InetSocketAddress from, UdpClient client) {
         if (beginning.remove(from, client)) {
             makeRoom(answered);
@@ -119,9 +127,9 @@ final class UdpListener implements HostSockets.Owner {
     }
 
     /**
-     * Sends an answer from the address that the client called. What finds no room is lost, as on any network.
+     * Sends a reply from the address that the client sent to. The reply is dropped if the socket buffer is full.
      *
-     * @return whether it shows that the client is there
+     * @return whether the reply indicates an established flow
      */
     boolean answer(InetSocketAddress client, byte[] data) {
         PortSocket open = socket;
@@ -133,7 +141,7 @@ final class UdpListener implements HostSockets.Owner {
         try {
             open.send(answer, client);
         } catch (IOException e) {
-            // it cannot be reached at present
+            // the client is currently unreachable
         }
         return isFromFlow;
     }
@@ -167,7 +175,7 @@ final class UdpListener implements HostSockets.Owner {
                 open.close();
             }
         } catch (IOException e) {
-            // it is of no use either way
+            // the socket is unusable regardless
         }
     }
 }

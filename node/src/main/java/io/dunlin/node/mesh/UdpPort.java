@@ -13,19 +13,23 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Takes clients' datagrams, or packets of SCTP, by a socket for each of the host's addresses: so an answer leaves from the address that was called, on hosts with several.
+ * A published UDP or SCTP port. It opens one socket for each address of the host, so that on a multihomed host a reply
+ * leaves from the address that the client sent to.
  */
 final class UdpPort extends HostPort {
-    /** Addresses come and go: the port follows them this often. */
+    /** How often the port checks for added and removed host addresses. */
     private static final Duration LOOK = Duration.ofSeconds(5);
 
-    /** A port that the system chooses may be taken at the next address. */
+    /** The number of attempts to bind an ephemeral port, which may be free on one address but in use on another. */
     private static final int TRIES = 16;
 
     private final Map<InetAddress, UdpListener> listeners = new HashMap<>();
     private boolean isLooking;
 
-    /** Whether it is to be open, though no address may have it yet: IPv6 tries a new address for a second or two. */
+    /**
+     * Whether the port should be open. It may not have a socket yet, because IPv6 duplicate address detection delays a
+     * new address by a second or two.
+     */
     private boolean isListening;
 
     UdpPort(HostSockets sockets, Entrance entrance, PublishedPort port) {
@@ -65,7 +69,7 @@ final class UdpPort extends HostPort {
         }
     }
 
-    /** Listens at the addresses that the host has now. */
+    /** Opens and closes sockets to match the host's current addresses. */
     private void follow() throws IOException {
         IpAddress only = port.address();
         Set<InetAddress> now = only == null ? new HashSet<>(sockets.addresses()) : Set.of(only.toInetAddress());
@@ -98,6 +102,6 @@ final class UdpPort extends HostPort {
 
     @Override
     void endClients() {
-        // they end with the sockets
+        // the flows are closed together with their sockets
     }
 }

@@ -12,7 +12,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import org.jspecify.annotations.Nullable;
 
-/** A UDP socket of the host's kernel. */
+/** A {@link PortSocket} backed by a kernel UDP socket. */
 record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket {
     static @Nullable UdpPortSocket open(HostSockets sockets, InetAddress address, int number, HostSockets.Owner owner)
             throws IOException {

@@ -1,7 +1,9 @@
 /**
- * The routing mesh: ports of this host that lead to services, wherever their backends are.
+ * The ingress routing mesh: host ports that forward to services, on whichever nodes their backends run. {@code TcpPort}
+ * describes the path from a client to a backend.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.mesh;

@@ -6,47 +6,53 @@ import io.dunlin.vxlan.wire.TcpHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which VTEP each connection or UDP flow of an outside client with a backend on this node came through: what the backend sends to the client has to go back there. It is its VTEP's until it is over,
- * whoever else sends with the same addresses and ports.
+ * Tracks the ingress VTEP of each flow from an external client to a backend on this node, so that replies return
+ * through the same VTEP. A flow stays bound to its VTEP until it ends, even if another VTEP sends packets with the same
+ * addresses and ports.
  *
- * <p>Bounded, and nothing until there is a first one; then 56 bytes for each place, of which a quarter at the least is free. Any thread: it is in {@value #SHARDS} parts, each locked for as long as a lookup takes.
+ * <p>The table is bounded, and allocates nothing before the first flow. Each slot takes 56 bytes, and at least a
+ * quarter of the slots stay free. Thread-safe: each of the {@value #SHARDS} shards is locked for the duration of a
+ * lookup.
  */
 final class ClientFlows {
     private static final int SHARDS = 16;
     private static final int FIRST = 64;
 
-    /** Places of a part: a million connections in all, less the quarter. */
+    /** The maximum number of slots per shard: a million in total, of which three quarters can be used. */
     private static final int MOST = 1 << 16;
 
     private static final int NONE = -1;
 
-    // a record, in words: the key, then when it was last seen (32 bits) and its state (32)
+    // The layout of a record, in longs: the key, then the last-seen time (32 bits) and the state (32 bits).
     private static final int ENDS = ClientKey.WORDS - 1;
     private static final int USE = ClientKey.WORDS;
     private static final int WORDS = USE + 1;
 
-    // states
+    // State bits.
     private static final int ANSWERED = 1;
     private static final int CLIENT_ENDED = 2;
     private static final int BACKEND_ENDED = 4;
     private static final int RESET = 8;
 
-    // seconds without a packet, as the balancer has them
+    // Idle timeouts in seconds, the same as the balancer's.
     private static final int OPENING = 30;
     private static final int OPEN = 7500;
     private static final int OVER = 10;
     private static final int UDP = 300;
 
-    /** Both sides ask every 30 seconds whether the other is there (RFC 9260 section 16). */
+    /** The idle timeout of SCTP, whose peers send a heartbeat every 30 seconds (RFC 9260 section 16). */
     private static final int SCTP = 300;
 
-    /** The same where a part is more than half full, as with clients that ask from a new port each time: as Linux has it for flows of few datagrams. */
+    /**
+     * The UDP idle timeout while a shard is more than half full, as happens when clients use a new port for each
+     * request. It equals Linux's timeout for flows of few datagrams.
+     */
     private static final int UDP_IF_CROWDED = 30;
 
     private final long seed;
     private final Shard[] shards = new Shard[SHARDS];
 
-    /** @param seed nobody else knows it, so that nobody can choose connections that collide */
+    /** @param seed a secret hash seed, so that attackers cannot choose colliding flows */
     ClientFlows(long seed) {
         this.seed = seed;
         for (int i = 0; i < SHARDS; i++) {
@@ -55,12 +61,12 @@ final class ClientFlows {
     }
 
     /**
-     * Notes a packet of a client.
+     * Records a packet from a client.
      *
-     * @param way leads to the VTEP that it came from
-     * @param flags of its TCP header, or what corresponds to them; 0 for UDP
-     * @param now in seconds, monotonic
-     * @return false if the connection is another VTEP's, or there is no room for one more
+     * @param way the route to the VTEP that the packet came from
+     * @param flags the TCP flags or their equivalent; 0 for UDP
+     * @param now the monotonic time in seconds
+     * @return false if the flow is bound to another VTEP, or the table is full
      */
     boolean fromClient(ClientKey key, Route.Remote way, int flags, int now) {
         int hash = key.hash(seed);
@@ -78,7 +84,7 @@ final class ClientFlows {
             } else if (!way.equals(shard.ways[at])) {
                 return false;
             } else if ((flags & TcpHeader.FLAG_SYN) != 0 && shard.isOver(at)) {
-                shard.begin(at, way); // a port that is used again
+                shard.begin(at, way); // the client has reused the port
             }
             shard.note(at, flags, CLIENT_ENDED, 0, now);
             return true;
@@ -86,10 +92,10 @@ final class ClientFlows {
     }
 
     /**
-     * Notes a packet for a client.
+     * Records a packet to a client.
      *
-     * @param flags as above
-     * @return the way to the VTEP that the connection came from; null: there is no such connection
+     * @param flags the TCP flags or their equivalent; 0 for UDP
+     * @return the route to the flow's ingress VTEP, or null if there is no such flow
      */
     Route.@Nullable Remote toClient(ClientKey key, int flags, int now) {
         int hash = key.hash(seed);
@@ -104,7 +110,10 @@ final class ClientFlows {
         }
     }
 
-    /** The way to the VTEP that a connection came from, which stays as it is: for what is about it, and not of it. */
+    /**
+     * Returns the route to a flow's ingress VTEP without updating the flow. Used for ICMP errors that refer to the
+     * flow.
+     */
     Route.@Nullable Remote wayOf(ClientKey key, int now) {
         int hash = key.hash(seed);
         Shard shard = shards[hash >>> 28];
@@ -114,14 +123,16 @@ final class ClientFlows {
         }
     }
 
-    /** Places that are probed one after the other from a hash on. One that is forgotten is taken again; the others behind it are found all the same. */
+    /**
+     * A hash table with linear probing. An expired slot is reused in place, so the entries after it remain reachable.
+     */
     private static final class Shard {
         private long[] words = {};
         private Route.@Nullable Remote[] ways = {};
         private int used;
         private int rebuilt = Integer.MIN_VALUE;
 
-        /** Seconds without a datagram after which a UDP flow is forgotten. */
+        /** The current idle timeout of UDP flows, in seconds. */
         private int udp = UDP;
 
         int find(ClientKey key, int hash) {
@@ -137,11 +148,11 @@ final class ClientFlows {
             return NONE;
         }
 
-        /** Makes place for a connection that is not there. */
+        /** Allocates a slot for a new flow. */
         int take(ClientKey key, int hash, int now, long seed) {
             if ((used + 1) * 4 > ways.length * 3) {
                 if (rebuilt == now && ways.length == MOST) {
-                    return NONE; // it is full, and looks for places once a second
+                    return NONE; // the shard is full, and is rebuilt at most once a second
                 }
                 rebuild(now, seed);
                 if ((used + 1) * 4 > ways.length * 3) {
@@ -158,7 +169,7 @@ final class ClientFlows {
             return at;
         }
 
-        /** Leaves out what is forgotten, and grows if the rest fills more than half. */
+        /** Removes expired flows, and grows the table if it is still more than half full. */
         private void rebuild(int now, long seed) {
             long[] oldWords = words;
             Route.@Nullable Remote[] oldWays = ways;
@@ -202,11 +213,12 @@ final class ClientFlows {
             words[at * WORDS + USE] = 0;
         }
 
-        /** @param end what a FIN says, in this direction */
+        /** @param end the state bit that a FIN in this direction sets */
         void note(int at, int flags, int end, int other, int now) {
             int state = (int) words[at * WORDS + USE] & ~RESET | other;
             state |= (flags & TcpHeader.FLAG_FIN) != 0 ? end : 0;
-            state |= (flags & TcpHeader.FLAG_RST) != 0 ? RESET : 0; // another packet shows that it did not count
+            // a later packet clears the bit, because it shows that the RST was ignored
+            state |= (flags & TcpHeader.FLAG_RST) != 0 ? RESET : 0;
             words[at * WORDS + USE] = (long) now << 32 | state;
         }
 

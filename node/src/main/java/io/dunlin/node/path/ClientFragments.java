@@ -4,30 +4,31 @@ import io.dunlin.vxlan.Route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways of packets between outside clients and backends that come in fragments: the first shows ports, and the others follow it. Bounded: of two packets that share a place the later one
- * has it, and the other is lost. Any thread; it locks itself, as fragments are few.
+ * Routes fragmented packets between external clients and backends. Only the first fragment has ports, so the others
+ * follow its route. The table is bounded: on a hash collision the later packet takes the slot, and the earlier one is
+ * lost. Thread-safe; one lock suffices because fragments are rare.
  */
 final class ClientFragments {
     private static final int PLACES = 1024;
 
-    /** How long a host waits for a packet's other fragments (RFC 8200 section 4.5), in seconds. */
+    /** The reassembly timeout of a host (RFC 8200 section 4.5), in seconds. */
     private static final int LIFETIME = 60;
 
     private final long seed;
-    private long[] keys = {}; // no place until there is a fragment
+    private long[] keys = {}; // allocated on the first fragment
     private Route.@Nullable Remote[] ways = {};
     private int[] seen = {};
 
-    /** @param seed nobody else knows it, so that nobody can choose packets that collide */
+    /** @param seed a secret hash seed, so that attackers cannot choose colliding packets */
     ClientFragments(long seed) {
         this.seed = seed;
     }
 
     /**
-     * Notes the way of a packet's first fragment.
+     * Records the route of a packet's first fragment.
      *
-     * @param key with the {@linkplain ClientKey#fragment identification}
-     * @param now in seconds, monotonic
+     * @param key the key with the packet's {@linkplain ClientKey#fragment identification}
+     * @param now the monotonic time in seconds
      */
     synchronized void lead(ClientKey key, Route.Remote way, int now) {
         if (ways.length == 0) {
@@ -41,7 +42,7 @@ final class ClientFragments {
         seen[at] = now;
     }
 
-    /** The way that the first fragment of the packet took; null: it has not come. */
+    /** Returns the route of the packet's first fragment, or null if that fragment has not been seen. */
     synchronized Route.@Nullable Remote follow(ClientKey key, int now) {
         int at = key.hash(seed) & PLACES - 1;
         return ways.length == 0 || now - seen[at] > LIFETIME || !key.isSame(keys, at * ClientKey.WORDS)

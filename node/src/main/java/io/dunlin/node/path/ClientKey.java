@@ -2,9 +2,12 @@ package io.dunlin.node.path;
 
 import io.dunlin.vxlan.wire.IpProtocol;
 
-/** Between which outside client and which backend a packet travels, in either direction. Reused from packet to packet by one thread. */
+/**
+ * The key of a flow between an external client and a backend, which is the same in both directions. One thread reuses
+ * an instance for every packet.
+ */
 final class ClientKey {
-    /** How many words {@link #write} fills; the last are the {@link #ends}. */
+    /** The number of longs that {@link #write} stores; the last one is {@link #ends}. */
     static final int WORDS = 5;
 
     long clientHigh;
@@ -12,15 +15,18 @@ final class ClientKey {
     long backendHigh;
     long backendLow;
 
-    /** The client's port (16 bits), the backend's (16), the protocol (8), the VNI (24). */
+    /** The client's port (16 bits), the backend's port (16), the protocol (8) and the VNI (24). */
     long ends;
 
-    /** Sets ports, protocol and network. */
+    /** Sets the ports, protocol and VNI. */
     void ends(int clientPort, int backendPort, int protocol, int vni) {
         ends = (long) clientPort << 48 | (long) backendPort << 32 | (long) protocol << 24 | vni;
     }
 
-    /** Sets what fragments show in the place of ports: the identification that all of a packet have. Each side counts its own. */
+    /**
+     * Sets the IP identification, which takes the place of the ports for fragments. The direction is part of the key,
+     * because each side numbers its packets independently.
+     */
     void fragment(long identification, boolean isAnswer, int vni) {
         ends = identification << 32 | (isAnswer ? 1 << 24 : 0) | vni;
     }

@@ -15,35 +15,44 @@ import io.dunlin.vxlan.wire.UdpHeader;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** What both paths ask where an address is nobody's in the network: it may be that of a {@linkplain OutsideClients client from outside}. One for each worker, on its thread; allocates nothing. */
+/**
+ * The stage that both paths consult for an address that is not assigned in the network, and may therefore belong to an
+ * {@linkplain OutsideClients external client}. Each worker has its own instance. Does not allocate.
+ */
 final class ClientStage {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /** Stands for the entrance of this node, where others have a VTEP. */
+    /** Represents this node's own ingress endpoint in place of a remote VTEP. */
     private static final Route.Remote HERE = new Route.Remote(IpAddress.parse("0.0.0.0"));
 
     private final OutsideClients clients;
     private final AtomicReference<ServiceTable> services;
     private final ClientKey key = new ClientKey();
 
-    /** @param services read with acquire for each packet of a client */
+    /** @param services the service table, read with acquire semantics for each client packet */
     ClientStage(OutsideClients clients, AtomicReference<ServiceTable> services) {
         this.clients = clients;
         this.services = services;
     }
 
-    /** As {@link OutsideClients#entrance}. */
+    /** Delegates to {@link OutsideClients#entrance}. */
     Route.@Nullable Local entrance(int vni) {
         return clients.entrance(vni);
     }
 
-    /** Whether a packet from the underlay, whose source is nobody's, is a client's for a backend here. The VTEP that sent it takes part in the network. */
+    /**
+     * Returns whether an underlay packet with an unassigned source address is a valid client packet for a local
+     * backend. The sending VTEP must be attached to the network.
+     */
     boolean isFromClient(PacketBatch batch, int index, int vni, ForwardingTable table, long nowNanos) {
         Route.Remote way = table.vtep(vni, batch.peerHigh(index), batch.peerLow(index));
         return way != null && isFromClient(batch, index, vni, way, nowNanos);
     }
 
-    /** Whether the entrance here may send a client's packet to a backend here. The balancer has not led it there, so nobody else knows where the answer is to go. */
+    /**
+     * Returns whether the local ingress endpoint may send a client's packet to a local backend. The packet has bypassed
+     * the balancer, so its flow is recorded here to route the replies.
+     */
     boolean isFromEntrance(PacketBatch batch, int index, int vni, long nowNanos) {
         return isFromClient(batch, index, vni, HERE, nowNanos);
     }
@@ -73,7 +82,7 @@ final class ClientStage {
         return isAccepted;
     }
 
-    /** The way of a backend's packet to a client; null: there is no such client. */
+    /** Returns the route for a backend's packet to a client, or null if there is no such client. */
     @Nullable
     Route toClient(PacketBatch batch, int index, int vni, ForwardingTable table, long nowNanos) {
         Memory memory = batch.memory();
@@ -109,7 +118,7 @@ final class ClientStage {
         return way;
     }
 
-    /** If a packet is the first fragment of another, the rest is to go the same way. */
+    /** Records the route of a first fragment, so that the remaining fragments follow it. */
     private void lead(PacketBatch batch, int index, boolean isAnswer, int vni, Route.Remote way, int now) {
         long fragment = FragmentId.of(batch, index);
         if (fragment != FragmentId.NONE) {
@@ -123,7 +132,10 @@ final class ClientStage {
         return clients.fragments().follow(key, now);
     }
 
-    /** They are at the same place for all protocols. IpCheck has looked at the length of TCP's and UDP's headers. */
+    /**
+     * Returns whether the packet has ports, which are at the same offset in all three protocols. IpCheck has already
+     * validated the length of TCP and UDP headers.
+     */
     private static boolean hasPorts(PacketBatch batch, int index) {
         int protocol = batch.protocol(index);
         return protocol == IpProtocol.TCP
@@ -132,7 +144,10 @@ final class ClientStage {
                         && batch.start(index) + batch.length(index) - batch.transport(index) >= SctpPacket.LENGTH;
     }
 
-    /** TCP's flags. A packet of SCTP that shows no association counts as a reset: unless others follow soon, there is none. */
+    /**
+     * Returns the TCP flags or their equivalent. An SCTP packet that belongs to no association counts as a reset, so
+     * its flow expires unless more packets follow soon.
+     */
     private static int flags(Memory memory, int transport, int protocol) {
         return switch (protocol) {
             case IpProtocol.TCP -> TcpHeader.flags(memory, transport);

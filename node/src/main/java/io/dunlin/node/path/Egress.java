@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last stage of both paths: hands each packet to the device or the socket that a stage before chose for it, in runs of neighbours
- * with one goal, and counts what became of the batch. Worker's thread.
+ * The last stage of both paths. It sends each packet to the device or socket that an earlier stage selected, in runs of
+ * consecutive packets with the same destination, and updates the counters. Confined to the worker's thread.
  */
 final class Egress {
     private static final byte LEAVES = 0;
@@ -29,14 +29,15 @@ final class Egress {
     private final Counters counters;
 
     /**
-     * The endpoint each packet goes to; null: the underlay. No devices: what is stored in an array of an interface is checked each time,
-     * and C2's first guess at that check is wrong, so that it compiles the whole path twice.
+     * The destination endpoint of each packet, or null for the underlay. It holds routes rather than devices, because
+     * every store into an array of an interface type is type-checked. C2 speculates wrongly on that check, and compiles
+     * the whole path twice.
      */
     private final Route.@Nullable Local[] goal;
 
     private boolean hadTooBig;
 
-    /** Each packet's; those that do not leave go nowhere, and are not lost. */
+    /** The disposition of each packet. Packets that are held or consumed are neither sent nor counted as dropped. */
     private final byte[] fate;
 
     Egress(int worker, UdpBatchSocket underlay, EspOutbound esp, Counters counters, int capacity) {
@@ -53,25 +54,31 @@ final class Egress {
         fate[index] = LEAVES;
     }
 
-    /** The packet was for the node itself, which has what it wants of it. */
+    /** Marks the packet as consumed by the node itself. */
     void useUp(int index) {
         goal[index] = null;
         fate[index] = USED_UP;
     }
 
-    /** The packet is a fragment that services hold back until the first of its packet comes. */
+    /** Marks the packet as a fragment that the balancer holds until the first fragment arrives. */
     void awaitFirst(int index) {
         goal[index] = null;
         fate[index] = AWAITS_FIRST;
     }
 
-    /** The packet is a probe or its answer, which is of no network. */
+    /**
+     * Sends the packet to the underlay unencrypted. Called directly only for probes and their responses, which belong
+     * to no network.
+     */
     void toUnderlayInTheClear(int index) {
         goal[index] = null;
         fate[index] = LEAVES;
     }
 
-    /** The only way of a network's packets to the underlay. One of an encrypted network is sealed here, held back, or dropped. */
+    /**
+     * Sends a network's packet to the underlay; all such packets must pass through here. A packet of an encrypted
+     * network is encrypted, held or dropped.
+     */
     void toUnderlay(PacketBatch batch, int index, ForwardingTable.Network network, long nowNanos) {
         if (network.isEncrypted()) {
             sealToUnderlay(batch, index, nowNanos);
@@ -80,28 +87,28 @@ final class Egress {
         }
     }
 
-    /** The same for what is of an encrypted network for sure. */
+    /** Sends a packet to the underlay that is known to belong to an encrypted network. */
     void sealToUnderlay(PacketBatch batch, int index, long nowNanos) {
         goal[index] = null;
         fate[index] = esp.seal(batch, index, nowNanos) ? LEAVES : WAITS;
     }
 
-    /** Whether the packet waits for a security association. */
+    /** Returns whether the packet is waiting for a security association. */
     boolean isHeld(int index) {
         return fate[index] == WAITS;
     }
 
-    /** Whether it is a fragment that waits for the first of its packet. */
+    /** Returns whether the packet is a fragment that is waiting for the first fragment. */
     boolean awaitsFirst(int index) {
         return fate[index] == AWAITS_FIRST;
     }
 
-    /** Whether it was for the node itself, and nothing became of it. */
+    /** Returns whether the node itself consumed the packet without producing a reply. */
     boolean isUsedUp(int index) {
         return fate[index] == USED_UP;
     }
 
-    /** Sends all packets that live, and counts all. */
+    /** Sends all packets that were not dropped, and counts all packets. */
     void flush(PacketBatch batch) {
         int count = batch.count();
         int from = 0;
@@ -113,7 +120,7 @@ final class Egress {
             Route.Local endpoint = goal[from];
             int to = from + 1;
             while (to < count && (batch.isDropped(to) || fate[to] == LEAVES && isSame(goal[to], endpoint))) {
-                to++; // parts go where their first goes
+                to++; // coalesced segments follow their first segment
             }
             if (endpoint == null) {
                 underlay.send(batch, from, to);
@@ -127,7 +134,7 @@ final class Egress {
         count(batch);
     }
 
-    /** Does for a device what it cannot do itself. */
+    /** Performs segmentation and checksumming in software if the device cannot offload them. */
     private static void adapt(PacketBatch batch, int from, int to, PacketDevice device) {
         for (int i = from; i < to; i++) {
             if (batch.isDropped(i) || batch.isPart(i)) {
@@ -143,12 +150,12 @@ final class Egress {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // a device is an identity
+    @SuppressWarnings("ReferenceEquality") // devices are compared by identity
     private static boolean isSame(Route.@Nullable Local one, Route.@Nullable Local other) {
         return one == other || one != null && other != null && one.device() == other.device();
     }
 
-    /** Whether the last flush had packets that the underlay refused because of their size. */
+    /** Returns whether the underlay rejected any packet of the last flush as too big. */
     boolean hadTooBig() {
         return hadTooBig;
     }
@@ -167,7 +174,8 @@ final class Egress {
                 SinglePackets.send(batch, i, endpoint.device().queue(worker));
                 reason = batch.dropReason(i);
             }
-            boolean first = !batch.isPart(i) && fate[i] == LEAVES; // the others of a super-packet are counted with it
+            // coalesced segments are counted with their GRO packet
+            boolean first = !batch.isPart(i) && fate[i] == LEAVES;
             if (reason != null) {
                 counters.drop(reason);
                 hadTooBig |= reason == DropReason.UNDERLAY_TOO_BIG;

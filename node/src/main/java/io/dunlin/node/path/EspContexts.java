@@ -11,38 +11,44 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's security associations as one worker uses them: for each a prepared key and a nonce of its own, found by VTEP or SPI without
- * allocating; and the packets that wait for one. The associations themselves, with their sequence numbers and replay windows, are shared by all
- * workers.
+ * One worker's view of the node's security associations. It holds a prepared key and a nonce buffer for each
+ * association, found by VTEP or SPI without allocating, and the packets that are waiting for an association. The
+ * associations themselves, with their sequence numbers and replay windows, are shared by all workers.
  *
- * <p>Worker's thread; {@link #adopt} runs there between two batches, as a task.
+ * <p>Confined to the worker's thread; {@link #adopt} runs there as a task between two batches.
  */
 public final class EspContexts implements AutoCloseable {
     /**
-     * @param high of the VTEP's address, as {@code low}
-     * @param port of UDP it takes ESP on; 0: the data path's
+     * @param high the upper half of the VTEP's address; {@code low} is the lower half
+     * @param port the UDP port on which the VTEP receives ESP, or 0 for the data-path port
      */
     record Outbound(long high, long low, int port, EspSeal seal) {}
 
-    /** @param high of the address of the only VTEP that may use it, as {@code low} */
+    /**
+     * @param high the upper half of the address of the only VTEP that may use this association; {@code low} is the
+     *     lower half
+     */
     record Inbound(int spi, long high, long low, EspOpen open) {}
 
-    // associations are what they are, none equals another
+    // Associations are compared by identity.
     private final Map<OutboundSa, EspSeal> seals = new HashMap<>();
     private final Map<InboundSa, EspOpen> opens = new HashMap<>();
 
-    // open addressing, never more than half full
+    // Open addressing, at most half full.
     private @Nullable Outbound[] outbound = new Outbound[1];
     private @Nullable Inbound[] inbound = new Inbound[1];
 
     private final HeldPackets held = new HeldPackets();
 
-    /** What could not be sealed yet. Whoever calls {@link #adopt} sends what can be then ({@link OutboundPath#sendHeld}). */
+    /**
+     * Returns the packets that could not be encrypted yet. After {@link #adopt}, the caller must retry them with
+     * {@link OutboundPath#sendHeld}.
+     */
     public HeldPackets held() {
         return held;
     }
 
-    /** Makes this all there is. Of what was there before and is no more, the prepared key is wiped. */
+    /** Replaces all associations, and wipes the prepared keys of those that were removed. */
     public void adopt(SecurityAssociations associations, AeadEngine engine) {
         var newOutbound = new Outbound[tableSize(associations.outbound().size())];
         var newInbound = new Inbound[tableSize(associations.inbound().size())];
@@ -93,7 +99,7 @@ public final class EspContexts implements AutoCloseable {
         return (int) (bits * 0x9e37_79b9_7f4a_7c15L >>> 32); // Fibonacci hashing
     }
 
-    /** What to send to the VTEP by; null if there is nothing. */
+    /** Returns the outbound association for the VTEP, or null if there is none. */
     @Nullable
     Outbound outbound(long high, long low) {
         int mask = outbound.length - 1;
@@ -107,7 +113,7 @@ public final class EspContexts implements AutoCloseable {
         return null;
     }
 
-    /** What packets with that SPI are opened by; null if there is nothing. */
+    /** Returns the inbound association with the SPI, or null if there is none. */
     @Nullable
     Inbound inbound(int spi) {
         int mask = inbound.length - 1;
@@ -121,7 +127,7 @@ public final class EspContexts implements AutoCloseable {
         return null;
     }
 
-    /** Wipes the prepared keys. The worker must have ended. */
+    /** Wipes the prepared keys. The worker must have stopped. */
     @Override
     public void close() {
         seals.values().forEach(EspSeal::close);

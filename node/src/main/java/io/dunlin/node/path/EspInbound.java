@@ -14,14 +14,15 @@ import io.dunlin.vxlan.wire.VxlanHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage that opens ESP packets, where they lie, and takes the inner UDP header off. ESP and VXLAN come on one port: an SPI of ours has
- * its first bit set, and a VXLAN header has not. Worker's thread; allocates nothing but what the engine does.
+ * The stage that decrypts ESP packets in place and strips the inner UDP header. ESP and VXLAN share one port: the first
+ * bit is set in Dunlin's SPIs and clear in a VXLAN header. Confined to the worker's thread; only the engine may
+ * allocate.
  */
 final class EspInbound {
-    /** Of the first byte, which is the SPI's. */
+    /** The bit of the first byte that marks an SPI. */
     private static final int ESP = 0x80;
 
-    /** All there is of a keepalive (RFC 3948 section 2.3). */
+    /** The single byte of a NAT keepalive (RFC 3948 section 2.3). */
     private static final int KEEPALIVE = 0xff;
 
     private final EspContexts contexts;
@@ -32,7 +33,10 @@ final class EspInbound {
         this.counters = counters;
     }
 
-    /** Opens the packet if it is ESP, and then marks it as opened, or drops it. It begins with what is to be a VXLAN header then. */
+    /**
+     * Decrypts the packet and marks it as decrypted if it is ESP, or drops it if that fails. Afterwards the packet
+     * should start with a VXLAN header.
+     */
     void open(PacketBatch batch, int index) {
         if (batch.length(index) == 0 || batch.memory().u8(batch.start(index)) < ESP) {
             return;
@@ -72,7 +76,8 @@ final class EspInbound {
             return DropReason.ESP_OTHER_PROTOCOL;
         }
         int datagram =
-                UdpHeader.datagramLength(memory, udp); // what is behind it hides the length (RFC 4303 section 2.7)
+                // any bytes after the datagram are TFC padding (RFC 4303 section 2.7)
+                UdpHeader.datagramLength(memory, udp);
         if (datagram < UdpHeader.LENGTH || datagram > payload) {
             return DropReason.ESP_MALFORMED;
         }

@@ -13,13 +13,14 @@ import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.VxlanHeader;
 
 /**
- * The stage that seals packets of encrypted networks, each segment of a super-packet by itself: ESP in transport mode around the UDP datagram
- * that VXLAN is (RFC 4303 section 3.1.1). A packet stays where it lies; segments are written elsewhere, side by side, as they are
- * encrypted: there is no other pass over their payload. What it cannot seal it holds back for a moment ({@link HeldPackets}) or drops: nothing
- * goes on in the clear. Worker's thread; allocates nothing but what the engine does.
+ * The stage that encrypts the packets of encrypted networks, with ESP in transport mode around the VXLAN UDP datagram
+ * (RFC 4303 section 3.1.1). An ordinary packet is encrypted in place. Each segment of a GSO packet is encrypted
+ * separately into a contiguous output area, which is the only pass over its payload. A packet that cannot be encrypted
+ * is held briefly ({@link HeldPackets}) or dropped, and is never sent in plaintext. Confined to the worker's thread;
+ * only the engine may allocate.
  */
 final class EspOutbound {
-    /** Source ports are the dynamic ones (RFC 7348 section 5). */
+    /** Source ports come from the dynamic range (RFC 7348 section 5). */
     private static final int FIRST_SOURCE_PORT = 49_152;
 
     private static final int SOURCE_PORTS = 16_384;
@@ -33,9 +34,10 @@ final class EspOutbound {
     }
 
     /**
-     * Seals a packet that begins with its VXLAN header, for its peer, or all segments of a super-packet that is cut.
+     * Encrypts a packet that starts with its VXLAN header, or all segments of a segmented GSO packet, for its peer.
      *
-     * @return false if there is no association yet, and the packet is held back: it is not to be sent now, and is not lost
+     * @return false if the packet is held because there is no association yet; it must then be neither sent nor counted
+     *     as dropped
      */
     boolean seal(PacketBatch batch, int index, long nowNanos) {
         int datagrams = batch.segments(index);
@@ -68,8 +70,9 @@ final class EspOutbound {
     }
 
     /**
-     * From the first to the last: each segment's head goes before its payload, over what was sealed before, and its trailer behind, over what is the
-     * next one's and is put back. So the engine has each in one piece, and does it by one call.
+     * Encrypts the segments from first to last. Each segment's headers are written before its payload, over data that
+     * is already encrypted. Its trailer overwrites the start of the next segment, which is then restored. The engine
+     * thus gets each segment as one contiguous buffer in one call.
      */
     private static void sealSegments(EspSeal by, PacketBatch batch, int index, int sourcePort, long sequence) {
         Memory memory = batch.memory();
@@ -89,7 +92,10 @@ final class EspOutbound {
         }
     }
 
-    /** @param udp where the inner UDP header goes, with the packet behind it; {@code to}: where ESP begins */
+    /**
+     * @param udp the offset for the inner UDP header, which the packet follows
+     * @param to the offset at which the ESP packet starts
+     */
     private static void seal(EspSeal by, Memory memory, int udp, int packet, int to, int sourcePort, long sequence) {
         int length = UdpHeader.LENGTH + packet;
         UdpHeader.writeUnsummed(memory, udp, sourcePort, VxlanHeader.PORT, length);

@@ -4,33 +4,40 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Packets of encrypted networks that cannot be sealed yet, as there is no security association with their VTEP: a queue, bounded in packets,
- * bytes and time. A node that starts, or comes back after a pause, is talked to before it has agreed on keys, and a moment later it has. They lie
- * here as they are and leave only by {@link #take}, to be sealed.
+ * A queue of packets that cannot be encrypted yet, because there is no security association with their VTEP. It is
+ * bounded in packets, bytes and time. A node that starts or resumes receives traffic shortly before it has agreed on
+ * keys. The packets are stored in plaintext, and leave only through {@link #take}, to be encrypted.
  *
- * <p>One ring of bytes for all VTEPs, in the order of arrival, which is also the order in which time runs out. What leaves from its middle leaves
- * a gap until all before it has left. Rejected: a queue for each VTEP, whose memory would have to be found or shared out; who looks for a VTEP's
- * packets here looks at {@value #MAX_PACKETS} at most, and only while there is no association.
+ * <p>All VTEPs share one ring buffer in arrival order, which is also expiry order. A packet removed from the middle
+ * leaves a gap until all earlier packets have left. A queue per VTEP would need memory to be allocated or partitioned,
+ * whereas a search here scans at most {@value #MAX_PACKETS} entries, and only while an association is missing.
  *
- * <p>Worker's thread. The memory is taken when the first packet is held; after that nothing is allocated.
+ * <p>Confined to the worker's thread. The buffer is allocated when the first packet is held, and nothing is allocated
+ * after that.
  */
 public final class HeldPackets {
     private static final Memory NONE = Memory.of(new byte[0]);
 
-    /** A second: keys are agreed on within some round trips and a tick or two, and TCP has said its SYN again by then. */
+    /**
+     * How long a packet is held. Key agreement takes a few round trips and a tick or two, and after a second TCP has
+     * retransmitted its SYN anyway.
+     */
     public static final long MAX_AGE_NANOS = 1_000_000_000;
 
-    /** For one VTEP: the first packets of each of its endpoints' flows, or one super-packet, and not a stream. */
+    /**
+     * The limits per VTEP: enough for the first packets of its endpoints' flows or for one GSO packet, but not for a
+     * stream.
+     */
     static final int MAX_PACKETS_PER_PEER = 128;
 
     static final int MAX_BYTES_PER_PEER = 128 << 10;
 
-    /** For all VTEPs of a worker. */
+    /** The limits for all VTEPs of a worker. */
     static final int MAX_PACKETS = 1024;
 
     static final int MAX_BYTES = 1 << 20;
 
-    // a ring; what is held lies between first and first + count
+    // A ring whose entries lie between first and first + count.
     private final long[] peerHigh = new long[MAX_PACKETS];
     private final long[] peerLow = new long[MAX_PACKETS];
     private final long[] sinceNanos = new long[MAX_PACKETS];
@@ -43,22 +50,23 @@ public final class HeldPackets {
 
     private Memory memory = NONE;
 
-    /** Where the next packet's bytes go, unless it has to begin anew at 0. */
+    /** The offset for the next packet, unless the buffer has to wrap around to 0. */
     private int end;
 
     public boolean isEmpty() {
         return count == 0;
     }
 
-    /** When the first packet's time is over; of no meaning if it is empty. */
+    /** Returns when the oldest packet expires. The value is meaningless if the queue is empty. */
     public long dueNanos() {
         return sinceNanos[first] + MAX_AGE_NANOS;
     }
 
     /**
-     * Takes a copy of a packet that begins with its VXLAN header, of each segment if it is cut: of all of it, or of nothing.
+     * Copies a packet that starts with its VXLAN header into the queue. For a segmented packet, either all segments are
+     * queued or none.
      *
-     * @return false if there is no room for it
+     * @return false if the queue has no space for the packet
      */
     boolean hold(PacketBatch batch, int index, long nowNanos) {
         int segments = batch.segments(index);
@@ -101,13 +109,13 @@ public final class HeldPackets {
         return ofPeer <= MAX_PACKETS_PER_PEER && bytesOfPeer <= MAX_BYTES_PER_PEER && count + packets <= MAX_PACKETS;
     }
 
-    /** Where so many bytes can lie in one piece; -1: nowhere. */
+    /** Returns the offset of a contiguous free area of the given size, or -1 if there is none. */
     private int place(int bytes) {
         if (count == 0) {
             return 0;
         }
         int begin = offset[first];
-        if (end <= begin) { // it has begun anew at 0
+        if (end <= begin) { // the buffer has wrapped around
             return end + bytes <= begin ? end : -1;
         }
         if (end + bytes <= MAX_BYTES) {
@@ -132,7 +140,7 @@ public final class HeldPackets {
         count++;
     }
 
-    /** Moves packets for which there is an association now into a batch, in the order they came, until it is full. */
+    /** Moves the packets that now have an association into the batch, in arrival order, until the batch is full. */
     void take(PacketBatch into, EspContexts contexts) {
         for (int i = 0; i < count && !into.isFull(); i++) {
             int at = first + i & MAX_PACKETS - 1;
@@ -148,9 +156,9 @@ public final class HeldPackets {
     }
 
     /**
-     * Gives up packets whose time is over.
+     * Drops expired packets.
      *
-     * @return how many
+     * @return the number of dropped packets
      */
     int expire(long nowNanos) {
         int expired = 0;

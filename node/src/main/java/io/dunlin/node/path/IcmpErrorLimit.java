@@ -1,13 +1,13 @@
 package io.dunlin.node.path;
 
 /**
- * Bounds the ICMP errors a node sends (RFC 1812 section 4.3.2.8, RFC 4443 section 2.4 (f)) by a token bucket: a burst, then a rate. A
- * sender that is not told now is told at its next packet. Worker's thread.
+ * A token bucket that rate-limits the ICMP errors sent by a node (RFC 1812 section 4.3.2.8, RFC 4443 section 2.4 (f)).
+ * If an error is suppressed, the sender's next packet triggers another. Confined to the worker's thread.
  */
 public final class IcmpErrorLimit {
-    /** Errors at once: enough for a host that opens many connections with one wrong MTU. */
+    /** The burst size, which is enough for a host that opens many connections with the wrong MTU. */
     static final int BURST = 64;
-    /** Errors a second after that. */
+    /** The sustained rate, in errors per second. */
     static final int RATE = 1000;
 
     private static final long NANOS_PER_TOKEN = 1_000_000_000L / RATE;

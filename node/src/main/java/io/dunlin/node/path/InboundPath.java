@@ -23,26 +23,29 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A packet's way from the network to a workload, by the batch:
- *
+ * The path of a packet from the underlay to a workload. Each stage processes a batch:
  * <ol>
- *   <li>{@link UdpBatchSocket#receive}: datagrams of other VTEPs
- *   <li>{@link EspInbound}: what is sealed is opened
- *   <li>{@link HeaderRun}: does it repeat one before; then the next stages are done with, up to the coalescer
- *   <li>{@link ProbeStage}: does another node ask whether the data path gets through, or answer; the answer goes straight back
- *   <li>{@link VxlanDecap}: is it of a network we have, from a VTEP that takes part in it
- *   <li>{@link NeighbourAnswer}: is it a question for an endpoint's MAC; the answer goes straight back
- *   <li>{@link IpCheck}: is it a packet at all
- *   <li>{@link TunnelEcn}: was the underlay congested; the mark is handed on
- *   <li>forward: does its source live behind that VTEP, and its destination here ({@link ForwardingTable})
- *   <li>{@link PeerOffloads}: did a Linux peer leave its checksum, or its cutting, to an interface that does neither
- *   <li>{@link MssClamp}, {@link TooBigAnswer}: does it fit
- *   <li>{@link GroCoalescer}: segments that follow each other become one super-packet
- *   <li>{@link ServiceStage}, where there are services: is it a backend's answer; then it comes from the VIP from here on
- *   <li>{@link Egress}: to the endpoint's device
+ *   <li>{@link UdpBatchSocket#receive} reads datagrams from other VTEPs.
+ *   <li>{@link EspInbound} decrypts ESP packets.
+ *   <li>{@link HeaderRun} detects a packet that repeats the previous packet's headers, which then skips ahead to the
+ *       coalescer.
+ *   <li>{@link ProbeStage} responds to the data-path probes of other nodes, and consumes responses to this node's
+ *       probes.
+ *   <li>{@link VxlanDecap} checks that the VNI is known and that the sending VTEP is attached to that network.
+ *   <li>{@link NeighbourAnswer} responds to ARP requests and neighbor solicitations.
+ *   <li>{@link IpCheck} validates the inner IP packet.
+ *   <li>{@link TunnelEcn} propagates congestion marks from the outer header.
+ *   <li>The {@link ForwardingTable} confirms that the source is behind the sending VTEP and that the destination is
+ *       local.
+ *   <li>{@link PeerOffloads} handles checksums and segmentation that a Linux peer offloaded to an interface that
+ *       performs neither.
+ *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU.
+ *   <li>{@link GroCoalescer} coalesces consecutive segments into one GRO packet.
+ *   <li>{@link ServiceStage}, in networks with services, rewrites the source of a backend's reply to the virtual IP.
+ *   <li>{@link Egress} writes the packet to the endpoint's device.
  * </ol>
  *
- * <p>Runs on the worker's thread; allocates nothing.
+ * <p>Runs on the worker's thread and does not allocate.
  */
 public final class InboundPath {
     private final PacketBatch batch;
@@ -61,13 +64,13 @@ public final class InboundPath {
     private int runVni;
     private boolean isRunServed;
 
-    /** Packets for devices in networks with services, and the network of each. */
+    /** The indexes of the packets bound for devices in networks with services, and the VNI of each. */
     private final int[] served;
 
     private final int[] servedVni;
     private int servedCount;
 
-    /** @param worker the number of the worker it runs on */
+    /** @param worker the index of the worker that runs this path */
     public InboundPath(
             PacketBatch batch,
             int worker,
@@ -92,10 +95,10 @@ public final class InboundPath {
     }
 
     /**
-     * Takes one batch from the underlay through all stages.
+     * Processes one batch from the underlay through all stages.
      *
-     * @return datagrams received
-     * @throws IOException the socket is of no use any more
+     * @return the number of datagrams received
+     * @throws IOException if the socket has failed permanently
      */
     public int run(ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) throws IOException {
         batch.clear();
@@ -138,12 +141,15 @@ public final class InboundPath {
         }
     }
 
-    /** Takes a datagram as far as the coalescer, with those that were cut from the same super-packet. Returns the index of the next one. */
+    /**
+     * Processes a datagram up to the coalescer, together with the other segments of the same GSO packet. Returns the
+     * index of the next unprocessed datagram.
+     */
     private int take(int i, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
         if (batch.isDropped(i)) {
             return i + 1;
         }
-        // Within a run the trace would have nothing to tell of the stages.
+        // The fast path is disabled while tracing, because it skips the stages that the trace reports.
         if (trace == null && runGoal != null && run.goesOn(batch, i)) {
             return repeat(i, runGoal);
         }
@@ -184,13 +190,14 @@ public final class InboundPath {
         }
     }
 
-    /** Backends' answers, as they are after they were joined: one look for each super-packet. */
+    /**
+     * Rewrites the replies of backends. This runs after coalescing, so that each GRO packet needs only one flow lookup.
+     */
     private void balance(ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
         if (servedCount > 1 && services.isLarge()) {
             for (int k = 0; k < servedCount; k++) {
                 if (isWhole(served[k])) {
-                    services.expectInbound(
-                            batch, served[k], servedVni[k]); // so that their flows are fetched from memory together
+                    services.expectInbound(batch, served[k], servedVni[k]); // prefetches the flows of the whole batch
                 }
             }
         }
@@ -211,7 +218,7 @@ public final class InboundPath {
         }
     }
 
-    /** A fragment that was checked when it came, and has waited for the first of its packet, follows that. */
+    /** Delivers a fragment that was validated on arrival and then held until the first fragment arrived. */
     private void release(int i, int vni, ForwardingTable table, long nowNanos) {
         IpCheck.check(batch, i);
         if (PacketRoute.ofDestination(batch, i, vni, table) instanceof Route.Local local) {
@@ -222,12 +229,12 @@ public final class InboundPath {
         }
     }
 
-    /** Whether it still goes to a device by itself. */
+    /** Returns whether the packet has been neither dropped nor coalesced into another. */
     private boolean isWhole(int i) {
         return !batch.isDropped(i) && !batch.isPart(i);
     }
 
-    /** Where the network of the run has services, its packets are {@link #balance balanced} when all are joined. */
+    /** Queues the packet to be {@linkplain #balance rewritten} after coalescing, if its network has services. */
     private void noteServed(int i) {
         if (isRunServed) {
             served[servedCount] = i;
@@ -235,7 +242,7 @@ public final class InboundPath {
         }
     }
 
-    /** Whether the packet was a probe or an answer to one, and is done with. */
+    /** Handles the packet if it is a probe or a probe response, and returns whether it was. */
     private boolean isProbe(int i, long nowNanos) {
         return switch (probes.take(batch, i, nowNanos)) {
             case PASSED -> false;
@@ -294,7 +301,7 @@ public final class InboundPath {
                     batch.drop(i, DropReason.WRONG_MAC);
                 } else if (fits(i, local, network, nowNanos)) {
                     if (isFromClient) {
-                        run.end(); // each packet may be the last
+                        run.end(); // no fast path: any packet may end the client's flow
                     } else {
                         run.begin(batch, i);
                     }
@@ -313,14 +320,17 @@ public final class InboundPath {
         }
     }
 
-    /** Whether an address lives behind the VTEP that a packet came from. */
+    /** Returns whether the source address is located behind the VTEP that sent the packet. */
     private boolean isSender(int i, @Nullable Route source) {
         return source instanceof Route.Remote from
                 && from.vtep().high() == batch.peerHigh(i)
                 && from.vtep().low() == batch.peerLow(i);
     }
 
-    /** Whether the packet goes on; if it is too big it is dropped, or has become the answer that says so, on its way back. */
+    /**
+     * Returns whether the packet fits the MTU. An oversized packet is dropped, or replaced with an ICMP error for its
+     * sender.
+     */
     private boolean fits(int i, Route.Local goal, ForwardingTable.Network network, long nowNanos) {
         PeerOffloads.check(batch, i, network.mtu());
         if (batch.isDropped(i)) {
@@ -333,7 +343,7 @@ public final class InboundPath {
             return true;
         }
         if (icmpErrors.allows(nowNanos) && TooBigAnswer.answerAsDestination(batch, i, network.mtu())) {
-            counters.drop(DropReason.TOO_BIG); // the packet; what lives on in its slot is the answer
+            counters.drop(DropReason.TOO_BIG); // counts the original packet; its slot now holds the ICMP error
             counters.add(Counter.TOO_BIG_ANSWERED, 1);
             VxlanEncap.encap(batch, i, network.vni().value(), goal.mac(), decap.sourceMac(i));
             egress.toUnderlay(batch, i, network, nowNanos);

@@ -27,25 +27,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A packet's way from a workload to the network, by the batch:
- *
+ * The path of a packet from a workload to the network. Each stage processes a batch:
  * <ol>
- *   <li>{@link PacketDevice#receive}: IP packets from the endpoint's device
- *   <li>{@link IpCheck}, {@link Segmenter#check}: is it a packet at all, and if a super-packet, one that can be cut
- *   <li>classify: is its source the endpoint's own
- *   <li>{@link ServiceStage}, where the network has services: is it for a VIP, or a backend's answer; then it has other addresses from here on
- *   <li>where does its destination lie ({@link ForwardingTable}); what is no address of the network goes to its gateway to the outside, if it has one
- *   <li>{@link MssClamp}, {@link TooBigAnswer}: does it fit
- *   <li>{@link EchoAnswer}, {@link GatewayNames}: what is for the gateway address becomes its answer, or is refused
- *   <li>{@link VxlanEncap}: headers in front, for what leaves the node; super-packets are cut
- *   <li>{@link EspOutbound}: for an encrypted network, each segment is sealed, or the packet held back until it can be
- *   <li>{@link Egress}: to the underlay; to a device, for another endpoint of this node or as the node's own answer
+ *   <li>{@link PacketDevice#receive} reads IP packets from the endpoint's device.
+ *   <li>{@link IpCheck} validates each packet, and {@link Segmenter#check} verifies that a GSO packet can be segmented.
+ *   <li>The source address is checked to belong to the endpoint.
+ *   <li>{@link ServiceStage}, in networks with services, rewrites the addresses of packets to a virtual IP and of
+ *       replies from backends.
+ *   <li>The {@link ForwardingTable} routes the destination. Addresses outside the network go to its egress gateway, if
+ *       it has one.
+ *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU.
+ *   <li>{@link EchoAnswer} and {@link GatewayNames} respond to pings and DNS queries for the gateway address; other
+ *       packets for it are refused.
+ *   <li>{@link VxlanEncap} prepends the headers to packets that leave the node, and segments GSO packets.
+ *   <li>{@link EspOutbound} encrypts each segment of an encrypted network, or holds the packet until a key is
+ *       available.
+ *   <li>{@link Egress} sends the packet to the underlay, or to a local device if it is for a local endpoint or is the
+ *       node's own reply.
  * </ol>
  *
- * <p>Runs on the worker's thread; allocates nothing, but for names that others are asked for.
+ * <p>Runs on the worker's thread, and allocates only for DNS queries that are forwarded upstream.
  */
 public final class OutboundPath {
-    /** Inner UDP ports of probes, by which the outer ones are chosen: ephemeral ones (RFC 7881), as many as sockets may have. */
+    /**
+     * The inner UDP source ports of probes, which determine the outer source ports. They are ephemeral ports (RFC
+     * 7881), one for each source port that the sockets may use.
+     */
     private static final int FIRST_PROBE_PORT = 49_152;
 
     private static final int PROBE_PORTS = 128;
@@ -60,16 +67,16 @@ public final class OutboundPath {
     private final PathMtus mtus;
     private final @Nullable GatewayNames names;
 
-    /** Whether the batch is of a network with services. */
+    /** Whether the current batch belongs to a network with services. */
     private boolean isServed;
 
-    /** Whether services gave the packet other addresses. */
+    /** Whether the balancer has rewritten the current packet's addresses. */
     private boolean isRewritten;
 
     /**
-     * @param worker the number of the worker it runs on
-     * @param mtus of the ways to other VTEPs
-     * @param names null: none are answered
+     * @param worker the index of the worker that runs this path
+     * @param mtus the path MTUs to other VTEPs
+     * @param names the DNS responder, or null to answer no queries
      */
     public OutboundPath(
             PacketBatch batch,
@@ -93,11 +100,11 @@ public final class OutboundPath {
     }
 
     /**
-     * Takes one batch from the device through all stages.
+     * Processes one batch from the device through all stages.
      *
-     * @param vni the network the device's endpoint is attached to
-     * @return packets received
-     * @throws IOException the device is gone
+     * @param vni the network that the device's endpoint is attached to
+     * @return the number of packets received
+     * @throws IOException if the device no longer exists
      */
     public int run(PacketDevice device, int vni, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos)
             throws IOException {
@@ -118,7 +125,7 @@ public final class OutboundPath {
             announce(vni);
         }
         int known = batch.count();
-        for (int i = 0; i < batch.count(); i++) { // fragments that waited for one of these come behind them
+        for (int i = 0; i < batch.count(); i++) { // held fragments are appended when their first fragment arrives
             if (network == null) {
                 batch.drop(i, DropReason.UNKNOWN_VNI);
                 continue;
@@ -147,7 +154,7 @@ public final class OutboundPath {
         }
     }
 
-    /** Checks the whole batch before the first of it is balanced, so that its flows are fetched from memory together. */
+    /** Validates the whole batch and prefetches its flows before any packet is balanced. */
     private void announce(int vni) {
         for (int i = 0; i < batch.count(); i++) {
             check(i);
@@ -157,7 +164,10 @@ public final class OutboundPath {
         }
     }
 
-    /** Seals and sends what was held back, as far as there are associations for it now, and gives up what waited too long. Between two batches. */
+    /**
+     * Encrypts and sends the held packets that now have an association, and drops those that have expired. Must be
+     * called between two batches.
+     */
     public void sendHeld(long nowNanos) {
         giveUpHeld(nowNanos);
         do {
@@ -170,7 +180,10 @@ public final class OutboundPath {
         } while (batch.count() > 0);
     }
 
-    /** Goes on with the sweep, and sends the RSTs of flows that it ends, as if workloads had. Between two batches. */
+    /**
+     * Continues the flow sweep, and sends RSTs for the flows that it closes as if the workloads had sent them. Must be
+     * called between two batches.
+     */
     public void sendResets(FlowSweep sweep, ForwardingTable table, long nowNanos) {
         batch.clear();
         sweep.run(batch, nowNanos);
@@ -211,7 +224,7 @@ public final class OutboundPath {
         egress.toUnderlay(batch, i, network, nowNanos);
     }
 
-    /** Asks other nodes whether the data path gets through to them. Between two batches. */
+    /** Sends data-path probes to other nodes. Must be called between two batches. */
     public void ask(IpAddress own, List<ProbeStage.Question> questions) {
         batch.clear();
         for (ProbeStage.Question question : questions) {
@@ -227,7 +240,10 @@ public final class OutboundPath {
         flush();
     }
 
-    /** Brings an answer about names that came later to who asked, if that is still here. Between two batches. */
+    /**
+     * Delivers an asynchronous DNS response, if the querying endpoint is still attached. Must be called between two
+     * batches.
+     */
     public void sendLate(GatewayNames.Late answer, ForwardingTable table) {
         IpAddress asker = answer.asker();
         if (table.route(answer.vni(), asker.high(), asker.low()) instanceof Route.Local own) {
@@ -306,7 +322,10 @@ public final class OutboundPath {
         }
     }
 
-    /** Who speaks here for addresses that nobody in the network has: the way to the outside, or the entrance of clients from there. */
+    /**
+     * Returns the local route that may send from addresses outside the network: the egress gateway or the ingress
+     * endpoint.
+     */
     private @Nullable Route forOutside(int i, int vni, ForwardingTable table, PacketDevice device) {
         Route gateway = PacketRoute.outside(batch, i, vni, table);
         boolean isGateway =
@@ -314,21 +333,24 @@ public final class OutboundPath {
         return isGateway ? gateway : services.clients().entrance(vni);
     }
 
-    /** Where a client from outside is who has that address: it came in at this node if the packet was an answer of a service here, or else at another one. */
+    /**
+     * Returns the route to an external client. If the balancer rewrote the packet as a service's reply, the client
+     * connected through this node; otherwise its flow is looked up.
+     */
     private @Nullable Route toClient(int i, int vni, ForwardingTable table, long nowNanos) {
         return isRewritten
                 ? services.clients().entrance(vni)
                 : services.clients().toClient(batch, i, vni, table, nowNanos);
     }
 
-    /** Whether the packet goes on; if not it is dropped, or has become an answer. */
+    /** Runs the packet through the balancer. Returns false if the packet was dropped, held or replaced with a reply. */
     private boolean balance(int i, Route.Local own, int vni, @Nullable PacketTrace trace, long nowNanos) {
         isRewritten = false;
         return switch (services.outbound(batch, i, vni, nowNanos)) {
             case PASSED -> true;
             case REWRITTEN -> {
                 isRewritten = true;
-                FlowHash.renew(batch, i); // as the other node hashes the answers
+                FlowHash.renew(batch, i); // match the hash that the other node computes for the replies
                 if (trace != null) {
                     trace.balanced(batch, i);
                 }
@@ -358,7 +380,7 @@ public final class OutboundPath {
         }
     }
 
-    /** Whether the packet was about names, and was answered or is going to be. */
+    /** Returns whether the packet was a DNS query that has been or will be answered. */
     private boolean answerName(
             int i, Route.Local own, GatewayNames from, ForwardingTable.Network network, long nowNanos) {
         return switch (from.answer(batch, i, own.device(), network, nowNanos)) {
@@ -374,10 +396,13 @@ public final class OutboundPath {
         };
     }
 
-    /** Nothing else is offered at the gateway address. A TCP connection is refused, as a program would wait for it otherwise. */
+    /**
+     * Refuses any other packet for the gateway address. A TCP connection is reset, so that the application does not
+     * wait for a timeout.
+     */
     private void refuseForGateway(int i, Route.Local own) {
         if (NameStreams.refuseOtherPort(batch, i)) {
-            counters.drop(DropReason.GATEWAY); // the packet; what lives on in its slot is the RST
+            counters.drop(DropReason.GATEWAY); // counts the original packet; its slot now holds the RST
             egress.toDevice(i, own);
         } else {
             batch.drop(i, DropReason.GATEWAY);
@@ -395,7 +420,10 @@ public final class OutboundPath {
         return fits(i, own, network, network.mtu(), nowNanos);
     }
 
-    /** Whether the packet goes on; if it is too big it is dropped, or has become the answer that says so. */
+    /**
+     * Returns whether the packet fits the MTU. An oversized packet is dropped, or replaced with an ICMP error for its
+     * sender.
+     */
     private boolean fits(int i, Route.Local own, ForwardingTable.Network network, int mtu, long nowNanos) {
         if (Segmenter.largest(batch, i) <= mtu) {
             if (MssClamp.clamp(batch, i, mtu)) {
@@ -404,11 +432,12 @@ public final class OutboundPath {
             return true;
         }
         if (icmpErrors.allows(nowNanos) && TooBigAnswer.answer(batch, i, network, mtu)) {
-            counters.drop(DropReason.TOO_BIG); // the packet; what lives on in its slot is the answer
+            counters.drop(DropReason.TOO_BIG); // counts the original packet; its slot now holds the ICMP error
             counters.add(Counter.TOO_BIG_ANSWERED, 1);
             if (isServed) {
                 services.inbound(
-                        batch, i, network.vni().value(), nowNanos); // quotes what it sent, not what became of it
+                        // the error must quote the packet as it was before rewriting
+                        batch, i, network.vni().value(), nowNanos);
             }
             egress.toDevice(i, own);
         } else {
@@ -417,7 +446,7 @@ public final class OutboundPath {
         return false;
     }
 
-    @SuppressWarnings("ReferenceEquality") // a device is an identity
+    @SuppressWarnings("ReferenceEquality") // devices are compared by identity
     private static boolean isSame(PacketDevice one, PacketDevice other) {
         return one == other;
     }

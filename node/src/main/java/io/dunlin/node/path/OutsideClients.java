@@ -14,32 +14,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients from outside the overlay, who come in at the published port of some node and are served by a backend of perhaps another one. The backend sees the client's own address (docs/adr/0030).
- * One for a node: changed under its lock, read by all workers.
+ * Tracks external clients, which connect to a published port on one node and may be served by a backend on another. The
+ * backend sees the client's own address (docs/adr/0030). Each node has one instance, which is modified under the node's
+ * lock and read by all workers.
  */
 public final class OutsideClients {
     private final ClientFlows flows;
     private final ClientFragments fragments;
 
-    /** By network: the endpoint that speaks for the clients that come in here. */
+    /** The local ingress endpoint of each network. */
     private volatile AddressMap<Route.Local> entrances = AddressMap.empty();
 
-    /** Endpoints here that stand behind services. Nobody else gets packets from outside addresses. */
+    /** The local endpoints that are backends of services. No other endpoint receives packets from external clients. */
     private volatile AddressMap<Backend> backends = AddressMap.empty();
 
-    /** @param seed nobody else knows it */
+    /** @param seed a secret hash seed */
     public OutsideClients(long seed) {
         this.flows = new ClientFlows(seed);
         this.fragments = new ClientFragments(seed);
     }
 
-    /** An endpoint that stands behind services. */
+    /** An endpoint that is a backend of one or more services. */
     private static final class Backend {
         private final int vni;
         private final List<String> services;
         private final Cidr[] subnets;
 
-        /** The services as they were when a worker last asked. Each worker may replace them. */
+        /** The services as resolved from the most recently used table. Any worker may replace this cache. */
         private volatile Known known = new Known(null, List.of());
 
         private record Known(@Nullable ServiceTable table, List<Service> services) {}
@@ -50,7 +51,9 @@ public final class OutsideClients {
             this.subnets = subnets.toArray(Cidr[]::new);
         }
 
-        /** Whether an address is one of the network's, and so nobody's outside. */
+        /**
+         * Returns whether the address is in one of the network's subnets, and so cannot belong to an external client.
+         */
         boolean isInside(long high, long low) {
             for (Cidr subnet : subnets) {
                 if (subnet.contains(high, low)) {
@@ -60,8 +63,9 @@ public final class OutsideClients {
             return false;
         }
 
-        /** Whether one of its services offers something by UDP that it listens for at a port. */
-        @SuppressWarnings("ReferenceEquality") // each change makes another table: only then it is asked by name
+        /** Returns whether one of the backend's services has the given UDP target port. */
+        // every change creates a new table, and only then are the names looked up again
+        @SuppressWarnings("ReferenceEquality")
         boolean offersUdp(int port, ServiceTable table) {
             Known last = known;
             if (last.table != table) {
@@ -96,14 +100,14 @@ public final class OutsideClients {
         return fragments;
     }
 
-    /** Has an endpoint speak for the clients that come in here. */
+    /** Sets the local ingress endpoint of a network. */
     public void enterBy(Vni vni, Route.Local endpoint) {
         AddressMap.Edit<Route.Local> edit = entrances.edit();
         edit.put(vni.value(), 0, 0, endpoint);
         entrances = edit.commit();
     }
 
-    /** An endpoint is about to go. */
+    /** Unregisters an endpoint that is being detached. */
     public void left(Vni vni, PacketDevice device, List<IpAddress> addresses) {
         Route.Local entrance = entrance(vni.value());
         if (entrance != null && entrance.device().equals(device)) {
@@ -117,10 +121,10 @@ public final class OutsideClients {
     }
 
     /**
-     * Has clients reach an endpoint that stands behind services.
+     * Allows external clients to reach an endpoint that is a backend of services.
      *
-     * @param services none: clients do not reach it
-     * @param subnets of its network
+     * @param services the names of the services; if empty, clients cannot reach the endpoint
+     * @param subnets the subnets of the endpoint's network
      */
     public void serve(Vni vni, List<String> services, List<IpAddress> addresses, List<Cidr> subnets) {
         var backend = new Backend(vni.value(), services, subnets);
@@ -135,12 +139,12 @@ public final class OutsideClients {
         backends = edit.commit();
     }
 
-    /** The endpoint that speaks for clients in a network; null: none come in here. */
+    /** Returns the local ingress endpoint of a network, or null if it has none. */
     Route.@Nullable Local entrance(int vni) {
         return entrances.get(vni, 0, 0);
     }
 
-    /** Whether a backend here may get packets from an address that nobody in the network has. */
+    /** Returns whether a local backend may receive packets of the given external flow. */
     boolean mayReach(ClientKey key, ServiceTable services) {
         Backend backend = backends.get(key.vni(), key.backendHigh, key.backendLow);
         return backend != null

@@ -10,11 +10,11 @@ import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up where a checked IP packet comes from and goes to. */
+/** Looks up the routes for the source and destination of a validated IP packet. */
 final class PacketRoute {
     private PacketRoute() {}
 
-    /** The route to the packet's own source address; null if nobody has it. */
+    /** Returns the route to the packet's source address, or null if the address is unassigned. */
     static @Nullable Route ofSource(PacketBatch batch, int index, int vni, ForwardingTable table) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
@@ -23,7 +23,7 @@ final class PacketRoute {
                 : table.route(vni, Ipv6Header.sourceHigh(memory, ip), Ipv6Header.sourceLow(memory, ip));
     }
 
-    /** The route to the packet's destination; null if nobody has it. */
+    /** Returns the route to the packet's destination address, or null if the address is unassigned. */
     static @Nullable Route ofDestination(PacketBatch batch, int index, int vni, ForwardingTable table) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
@@ -32,13 +32,16 @@ final class PacketRoute {
                 : table.route(vni, Ipv6Header.destinationHigh(memory, ip), Ipv6Header.destinationLow(memory, ip));
     }
 
-    /** The route to the outside, which what no address of the network is comes from and goes to; null: there is none. The table has it under the unspecified address. */
+    /**
+     * Returns the default route, which handles all addresses outside the network, or null if there is none. The table
+     * stores it under the unspecified address.
+     */
     static @Nullable Route outside(PacketBatch batch, int index, int vni, ForwardingTable table) {
         boolean isIpv4 = IpHeader.version(batch.memory(), batch.start(index)) == 4;
         return table.route(vni, 0, isIpv4 ? IpAddress.IPV4_PREFIX : 0);
     }
 
-    /** The lower half of the packet's destination address. */
+    /** Returns the lower 64 bits of the packet's destination address. */
     static long destinationLow(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
@@ -47,7 +50,7 @@ final class PacketRoute {
                 : Ipv6Header.destinationLow(memory, ip);
     }
 
-    /** The lower half of the packet's source address. */
+    /** Returns the lower 64 bits of the packet's source address. */
     static long sourceLow(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);

@@ -15,11 +15,11 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.VxlanHeader;
 
-/** Packets in words, for a trace. What it is given may be anything; it says what it can read. */
+/** Formats packets for a trace. It accepts malformed input, and describes as much as it can parse. */
 final class PacketText {
     private PacketText() {}
 
-    /** A datagram of the underlay: VXLAN, Ethernet, and what they carry. */
+    /** Describes an underlay datagram: its VXLAN and Ethernet headers and their payload. */
     static String ofDatagram(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int at = batch.start(index);
@@ -43,7 +43,7 @@ final class PacketText {
         return bytes + " B VXLAN, VNI " + VxlanHeader.vni(memory, at) + ", " + inner;
     }
 
-    /** An IP packet. */
+    /** Describes an IP packet. */
     static String ofPacket(PacketBatch batch, int index) {
         return ofPacket(batch.memory(), batch.start(index), batch.length(index));
     }
@@ -66,7 +66,7 @@ final class PacketText {
                             ip + Ipv6Header.LENGTH,
                             bytes - Ipv6Header.LENGTH);
         }
-        return bytes + " B, no IP packet";
+        return bytes + " B, not an IP packet";
     }
 
     private static String ofTransport(Memory memory, int protocol, int at, int bytes) {
@@ -99,7 +99,7 @@ final class PacketText {
         String sender = IpAddress.ofIpv4(ArpMessage.senderIpv4(memory, arp)).toString();
         return switch (ArpMessage.operation(memory, arp)) {
             case ArpMessage.REQUEST -> "ARP who has " + target + ", tell " + sender;
-            case ArpMessage.REPLY -> "ARP reply of " + sender;
+            case ArpMessage.REPLY -> "ARP reply from " + sender;
             default -> "ARP";
         };
     }

@@ -8,31 +8,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes down the next packets' ways through the stages, for a person. Exists only while somebody looks; the paths test one reference
- * per batch for it. Worker's thread.
+ * Records the progress of packets through the stages in human-readable form. An instance exists only while a trace is
+ * active; otherwise the paths pay only for a null check. Confined to the worker's thread.
  */
 public final class PacketTrace {
     private final Lines lines;
     private final StringBuilder[] notes;
 
     /**
-     * @param lines where it writes, together with those of other workers
-     * @param capacity of the batches it will see
+     * @param lines the output, which all workers share
+     * @param capacity the capacity of the batches to trace
      */
     public PacketTrace(Lines lines, int capacity) {
         this.lines = lines;
         this.notes = new StringBuilder[capacity];
     }
 
-    /** What all workers write to: a line per packet, numbered, until there are enough. Any thread. */
+    /** The output of a trace, shared by all workers: one numbered line per packet, up to a limit. Thread-safe. */
     public static final class Lines {
         private final Consumer<String> consumer;
         private final int packets;
         private int written;
 
         /**
-         * @param packets how many to write down
-         * @param consumer takes one line per packet
+         * @param packets the number of packets to trace
+         * @param consumer receives one line per packet
          */
         public Lines(int packets, Consumer<String> consumer) {
             this.packets = packets;
@@ -50,12 +50,12 @@ public final class PacketTrace {
         }
     }
 
-    /** Whether all packets it was asked for are written. */
+    /** Returns whether the requested number of packets has been traced. */
     public boolean isDone() {
         return lines.isDone();
     }
 
-    /** The batch was received from {@code origin}: a device's name, or the underlay. */
+    /** Records that the batch was received from {@code origin}, which is a device name or the underlay. */
     void received(PacketBatch batch, String origin) {
         for (int i = 0; i < batch.count(); i++) {
             var note = new StringBuilder().append(origin);
@@ -69,22 +69,22 @@ public final class PacketTrace {
         }
     }
 
-    /** A fragment has waited for the first of its packet, and takes part in this batch. */
+    /** Records that a held fragment has joined this batch, because the first fragment has arrived. */
     void released(PacketBatch batch, int index) {
-        notes[index] = new StringBuilder("held back before, ").append(PacketText.ofPacket(batch, index));
+        notes[index] = new StringBuilder("previously held, ").append(PacketText.ofPacket(batch, index));
     }
 
-    /** It was sealed, and this was in it. */
+    /** Records the contents of a packet that has been decrypted. */
     void opened(PacketBatch batch, int index) {
-        notes[index].append(" | opened, ").append(PacketText.ofDatagram(batch, index));
+        notes[index].append(" | decrypted, ").append(PacketText.ofDatagram(batch, index));
     }
 
-    /** It is of a flow with a service, and was rewritten to this. */
+    /** Records the new headers of a packet that the balancer has rewritten. */
     void balanced(PacketBatch batch, int index) {
-        notes[index].append(" | becomes ").append(PacketText.ofPacket(batch, index));
+        notes[index].append(" | rewritten to ").append(PacketText.ofPacket(batch, index));
     }
 
-    /** The forwarding table knows this of the packet's destination. */
+    /** Records the route that the forwarding table returned for the packet's destination. */
     void routed(int index, int vni, @Nullable Route route) {
         notes[index]
                 .append(" | VNI ")
@@ -101,7 +101,7 @@ public final class PacketTrace {
                         });
     }
 
-    /** The batch has left. */
+    /** Writes the lines for a batch that has been sent. */
     void finished(PacketBatch batch, Egress egress) {
         for (int i = 0; i < batch.count() && !isDone(); i++) {
             lines.write(notes[i].append(" | ").append(end(batch, i, egress)));
@@ -117,13 +117,13 @@ public final class PacketTrace {
             return "held back: no security association yet";
         }
         if (egress.awaitsFirst(i)) {
-            return "held back: the first fragment of its packet has not come yet";
+            return "held back: waiting for the first fragment";
         }
         if (egress.isUsedUp(i)) {
             return "for the node itself";
         }
         if (batch.isPart(i)) {
-            return "joined to an earlier one";
+            return "coalesced with an earlier segment";
         }
         if (batch.isCut(i)) {
             return "sent as " + batch.segments(i) + " segments, " + batch.totalLength(i) + " B";

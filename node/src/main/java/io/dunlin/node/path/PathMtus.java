@@ -7,26 +7,26 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The VTEPs that are reached by smaller packets alone than the underlay's interface carries, as a hash table that is replaced whole. Workers look there
- * before they send, and tell of packets that were refused for their size.
+ * The VTEPs whose path MTU is below the MTU of the underlay interface, in a hash table that is replaced atomically.
+ * Workers consult it before sending, and report packets that were rejected as too big.
  */
 public final class PathMtus {
-    /** No path is known to carry less than the interface. */
+    /** The result for a path that is not known to have a lower MTU than the interface. */
     public static final int WHOLE = Integer.MAX_VALUE;
 
-    /** VTEPs that wait for somebody to look after them. */
+    /** The maximum number of reported VTEPs that are waiting to be processed. */
     private static final int MOST_REFUSED = 1000;
 
     private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
 
-    /** High and low half of the address, and the MTU, which is 0 where there is none. */
+    /** The number of longs per slot: the two halves of the address, and the MTU, which is 0 in an empty slot. */
     private static final int WORDS = 3;
 
     private volatile long[] slots = {};
-    private final Set<IpAddress> refused = new LinkedHashSet<>(); // under this
+    private final Set<IpAddress> refused = new LinkedHashSet<>(); // guarded by its own monitor
     private volatile Runnable whenRefused = () -> {};
 
-    /** The largest IP packet that gets through to a VTEP, in bytes; {@link #WHOLE} if nothing is known. Any thread. */
+    /** Returns the path MTU to a VTEP in bytes, or {@link #WHOLE} if none is known. Thread-safe. */
     int largest(long high, long low) {
         long[] table = slots;
         if (table.length == 0) {
@@ -52,7 +52,7 @@ public final class PathMtus {
         return slot + WORDS == length ? 0 : slot + WORDS;
     }
 
-    /** These are all that are known from now on. One thread at a time. */
+    /** Replaces all entries. Must not be called concurrently with itself. */
     public void become(Map<IpAddress, Integer> mtus) {
         var table = new long[mtus.size() * 2 * WORDS]; // half full
         mtus.forEach((vtep, mtu) -> {
@@ -67,12 +67,14 @@ public final class PathMtus {
         slots = table;
     }
 
-    /** Has somebody look after refused packets, who takes them by {@link #takeRefused} and must not wait. */
+    /**
+     * Sets the callback for rejected packets. It must not block, and should cause {@link #takeRefused} to be called.
+     */
     public void whenRefused(Runnable task) {
         whenRefused = task;
     }
 
-    /** The kernel would not send a packet to a VTEP because of its size. Any thread. */
+    /** Reports that the kernel rejected a packet to a VTEP as too big. Thread-safe. */
     void refused(long high, long low) {
         boolean isFirst;
         synchronized (refused) {
@@ -86,7 +88,7 @@ public final class PathMtus {
         }
     }
 
-    /** The VTEPs for which packets were refused since the last time. */
+    /** Returns and clears the VTEPs for which packets were rejected since the last call. */
     public List<IpAddress> takeRefused() {
         synchronized (refused) {
             List<IpAddress> taken = List.copyOf(refused);

@@ -6,27 +6,31 @@ import io.dunlin.vxlan.wire.BfdHeader;
 import io.dunlin.vxlan.wire.IpAddress;
 
 /**
- * The stage for probes, which nodes send each other to find out whether the data path gets through: answers those of others, and hands on the answers
- * to the node's own. A probe is answered only if it has the number by which this node's cluster knows it, so that nobody else can have the node send
- * packets; and an answer is never longer than its question. Worker's thread.
+ * The stage that handles the probes with which nodes test the data path. It responds to the probes of other nodes, and
+ * passes on the responses to this node's own. To prevent reflection attacks, it responds only to probes that carry the
+ * discriminator announced to the cluster, and a response is never larger than its probe. Confined to the worker's
+ * thread.
  */
 public final class ProbeStage {
     private final IpAddress own;
     private final Prober prober;
-    private final IcmpErrorLimit limit = new IcmpErrorLimit(); // as many answers as there may be errors
+    private final IcmpErrorLimit limit = new IcmpErrorLimit(); // the same rate limit as for ICMP errors
 
-    /** Who sends the node's probes. Any thread. */
+    /** The component that originates the node's probes. Thread-safe. */
     public interface Prober {
-        /** The node's own number, which others ask by; not 0. */
+        /** Returns the nonzero discriminator that probes to this node must carry. */
         int discriminator();
 
-        /** How large packets may be on their way to other VTEPs. */
+        /** Returns the path MTUs to other VTEPs. */
         PathMtus mtus();
 
-        /** An answer came; it may be forged. Must not wait. */
+        /** Handles a probe response, which may be forged. Must not block. */
         void answered(IpAddress by, int number);
 
-        /** Answers probes by this number, and has none of its own: for warm-up and benchmarks. */
+        /**
+         * Returns a prober that responds to probes with the given discriminator and sends none, for warm-up and
+         * benchmarks.
+         */
         static Prober answering(int discriminator) {
             var mtus = new PathMtus();
             return new Prober() {
@@ -47,28 +51,28 @@ public final class ProbeStage {
     }
 
     /**
-     * A question of this node.
+     * A probe to be sent by this node.
      *
-     * @param to a VTEP
-     * @param discriminator the number that the node there told its cluster
-     * @param number by which the answer is known
-     * @param round counts the questions to this VTEP, so that they go by all outer source ports in turn
-     * @param size of the IP packet that it is to be padded to; 0: it is as short as may be
+     * @param to the destination VTEP
+     * @param discriminator the discriminator that the destination node announced to the cluster
+     * @param number the identifier that matches the response to the probe
+     * @param round the count of probes to this VTEP, used to cycle through all outer source ports
+     * @param size the IP packet size to pad the probe to, or 0 for no padding
      */
     public record Question(IpAddress to, int discriminator, int number, int round, int size) {
-        /** A short one. */
+        /** Creates an unpadded probe. */
         public Question(IpAddress to, int discriminator, int number, int round) {
             this(to, discriminator, number, round, 0);
         }
     }
 
-    /** What became of a packet. */
+    /** The result of processing a packet. */
     enum Outcome {
-        /** It is none of ours: let the other stages judge it. */
+        /** The packet is not a valid probe, and continues to the other stages. */
         PASSED,
-        /** It has become the answer, to be sent where it came from. */
+        /** The packet has been replaced with a response, to be sent back to its sender. */
         ANSWERED,
-        /** It was an answer, and was handed on. */
+        /** The packet was a response, and has been passed to the prober. */
         TAKEN
     }
 
@@ -78,7 +82,7 @@ public final class ProbeStage {
         this.prober = prober;
     }
 
-    /** To be called for datagrams as they came, before their headers are taken off. */
+    /** Processes a datagram as it was received, before any headers are stripped. */
     Outcome take(PacketBatch batch, int index, long nowNanos) {
         if (batch.isOpened(index) || !ProbeFrame.is(batch, index)) {
             return Outcome.PASSED;

@@ -9,18 +9,21 @@ import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 
-/** Which client's packet a backend's ICMP error is about (RFC 792, RFC 4443), such as "port unreachable". Nobody has checked what it quotes. */
+/**
+ * Identifies the client flow that a backend's ICMP error, such as "port unreachable", refers to (RFC 792, RFC 4443). No
+ * earlier stage has validated the quoted packet.
+ */
 final class QuotedClient {
-    /** Bytes of a transport header that are quoted at the least: the ports are in them. */
+    /** The minimum number of quoted transport header bytes, which include the ports. */
     private static final int QUOTED = 8;
 
     private QuotedClient() {}
 
     /**
-     * Completes a key that has the error's addresses with what the quoted packet has: ports, protocol and network.
+     * Completes a key that holds the error's addresses with the VNI and the quoted packet's ports and protocol.
      *
-     * @param index of a packet that passed IpCheck, with a transport header
-     * @return false if it is no error about a packet of TCP or UDP that went from that client to that backend
+     * @param index the index of a packet that passed IpCheck and has a transport header
+     * @return false if the packet is not an error about a TCP or UDP packet from that client to that backend
      */
     static boolean read(PacketBatch batch, int index, ClientKey key, int vni) {
         Memory memory = batch.memory();

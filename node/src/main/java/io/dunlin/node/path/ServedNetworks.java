@@ -3,11 +3,14 @@ package io.dunlin.node.path;
 import java.util.Arrays;
 
 /**
- * The networks that have a service, or had one while the node was part of them: packets of others cost one look for as many as follow each other in a batch. Written under the
- * node's lock, read by any thread.
+ * The networks that have a service, or have had one while the node was attached. Packets of other networks bypass the
+ * balancer at the cost of one lookup per run of packets. Written under the node's lock, and read by any thread.
  */
 public final class ServedNetworks {
-    /** Sorted. Replaced, never changed; whoever sees a service in the table sees its network here at the latest with its next batch. */
+    /**
+     * A sorted, immutable snapshot. A worker that sees a service in the table sees its network here by its next batch
+     * at the latest.
+     */
     private volatile int[] vnis = {};
 
     public boolean isEmpty() {
@@ -18,7 +21,7 @@ public final class ServedNetworks {
         return Arrays.binarySearch(vnis, vni) >= 0;
     }
 
-    /** Harmless if it is there. */
+    /** Adds a network. Does nothing if it is already present. */
     public void add(int vni) {
         if (!has(vni)) {
             int[] more = Arrays.copyOf(vnis, vnis.length + 1);

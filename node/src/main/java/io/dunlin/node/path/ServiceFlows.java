@@ -5,21 +5,22 @@ import io.dunlin.lb.ServiceTable;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * What the workers of a node share to balance services.
+ * The load-balancing state that the workers of a node share.
  *
- * @param flows which backend each flow was given
- * @param table published with release, read with acquire for each packet to a service
- * @param networks that it is looked at for at all
- * @param clients from outside the overlay
+ * @param flows the backend assigned to each flow
+ * @param table the service table, published with release semantics and read with acquire semantics for each packet to a
+ *     service
+ * @param networks the networks for which the table is consulted
+ * @param clients the clients outside the overlay
  */
 public record ServiceFlows(
         FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks, OutsideClients clients) {
-    /** Without clients from outside. */
+    /** Creates the state without external clients. */
     public ServiceFlows(FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks) {
         this(flows, table, networks, new OutsideClients(0));
     }
 
-    /** For paths that have no services. */
+    /** Returns an empty state, for paths without services. */
     static ServiceFlows none() {
         return new ServiceFlows(
                 new FlowTable(FlowTable.LEAST_FLOWS, () -> 0),

@@ -6,8 +6,8 @@ import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 
 /**
- * The stage of both paths that brings packets for a service's VIP to a backend and answers back, where the network has services. One for each worker,
- * on its thread; allocates nothing.
+ * The load-balancing stage of both paths. It redirects packets for a virtual IP to a backend, and reverses the
+ * translation for replies. Each worker has its own instance. Does not allocate.
  */
 public final class ServiceStage {
     private final ServedNetworks networks;
@@ -20,17 +20,20 @@ public final class ServiceStage {
         this.balancer = new Balancer(shared.flows(), shared.table(), counters, icmpErrors::allows);
     }
 
-    /** For packets from or to an address that nobody in the network has. */
+    /** Returns the stage for packets from or to addresses that are not assigned in the network. */
     ClientStage clients() {
         return clients;
     }
 
-    /** Whether packets of the network are to come here. To be asked once for those of it that follow each other in a batch. */
+    /**
+     * Returns whether the network's packets must pass through this stage. Call it once for each run of packets of one
+     * network.
+     */
     boolean isServed(int vni) {
         return networks.has(vni);
     }
 
-    /** Whether there are so many flows that it is worth while to announce a batch. To be asked once per batch. */
+    /** Returns whether the flow table is large enough for prefetching to pay off. Call it once per batch. */
     boolean isLarge() {
         return balancer.isLarge();
     }

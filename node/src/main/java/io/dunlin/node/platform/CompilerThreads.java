@@ -5,19 +5,22 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The JVM's optimizing compiler, as Linux sees it: the JVM itself tells only what it has compiled, and not what waits. */
+/**
+ * Observes the JVM's optimizing compiler through Linux's /proc, because the JVM reports only what it has compiled and
+ * not what is queued.
+ */
 final class CompilerThreads {
-    /** As proc(5) cuts it, to 15 bytes. */
+    /** The name of the compiler's threads, truncated to 15 bytes as in proc(5). */
     private static final String OPTIMIZING = "C2 CompilerThre";
 
     private final Path tasks;
 
-    /** @param tasks the process's threads: {@code /proc/self/task} */
+    /** @param tasks the directory of the process's threads, {@code /proc/self/task} */
     CompilerThreads(Path tasks) {
         this.tasks = tasks;
     }
 
-    /** Whether one of them runs, or would if there were a processor for it. False as well where that cannot be told. */
+    /** Returns whether a compiler thread is running or runnable. Returns false if that cannot be determined. */
     boolean areBusy() {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(tasks)) {
             for (Path task : all) {
@@ -37,7 +40,7 @@ final class CompilerThreads {
             int name = stat.indexOf('(') + 1;
             return stat.startsWith(OPTIMIZING + ") R", name);
         } catch (IOException e) {
-            return false; // the thread has ended
+            return false; // the thread has exited
         }
     }
 }

@@ -24,11 +24,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** TUN devices, batches of datagrams by system call, epoll. */
+/** The Linux platform, with TUN devices, batched socket calls and epoll. */
 final class LinuxPlatform implements Platform {
     private static final int MAX_WORKERS = 4;
 
-    /** Programs that ping wait for a second or a few. */
+    /** The ping timeout. Programs that ping wait between one and a few seconds. */
     private static final int PING_SECONDS = 5;
 
     @Override
@@ -98,13 +98,16 @@ final class LinuxPlatform implements Platform {
         new InterfaceRoutes(namespace(endpoint.place()), endpoint.device(), endpoint.routes()).restore();
     }
 
-    /** Has a backend answer clients from outside by its device. Where that cannot be, they are led in from an address of the network. */
+    /**
+     * Adds routing rules that send a backend's replies to external clients through its device. If that fails, clients
+     * are forwarded from the ingress endpoint's address instead.
+     */
     private static void answerClients(EndpointSpec endpoint) {
         try {
             replyRoutes(endpoint).add();
         } catch (IOException e) {
             LOG.warn(
-                    "endpoint {}: it sees clients of published ports by their nodes' addresses, not by their own: {}",
+                    "endpoint {}: cannot preserve client addresses, so clients of published ports appear with the address of their ingress node: {}",
                     endpoint.name(),
                     e.getMessage());
         }
@@ -120,7 +123,7 @@ final class LinuxPlatform implements Platform {
             try {
                 replyRoutes(endpoint).remove();
             } catch (IOException e) {
-                // the namespace is gone, and its rules with it
+                // the namespace has been deleted, along with its rules
             }
         }
     }
@@ -133,7 +136,7 @@ final class LinuxPlatform implements Platform {
     @Override
     public Loop openLoop(IpAddress address, boolean offloads) throws IOException {
         int anyPort = 0;
-        int sourcePorts = 4; // as traffic, which has more: packets of one batch leave from several sockets
+        int sourcePorts = 4; // as with real traffic, the packets of one batch leave through several sockets
         LinuxUdpSocket socket = LinuxUdpSocket.open(address, anyPort, sourcePorts, offloads);
         try {
             List<TunDevice> cable = TunDevice.cable(true);
@@ -151,7 +154,7 @@ final class LinuxPlatform implements Platform {
             case EndpointSpec.Place.NamespacePid(long pid) -> NetworkNamespace.ofProcess(pid);
             case EndpointSpec.Place.OwnNamespace() -> NetworkNamespace.current();
             case EndpointSpec.Place.InMemory() ->
-                throw new IllegalArgumentException("an endpoint in memory has no device");
+                throw new IllegalArgumentException("an in-memory endpoint has no device");
         };
     }
 

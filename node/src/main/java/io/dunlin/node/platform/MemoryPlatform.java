@@ -12,14 +12,17 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** Nodes of one JVM that meet in memory: without sockets, devices or addresses of the machine. All nodes that are to meet share one. */
+/**
+ * A platform on which the nodes of one JVM communicate in memory, without using the machine's sockets, devices or
+ * addresses. Nodes must share an instance to reach each other.
+ */
 public final class MemoryPlatform extends PortablePlatform {
     private static final int MTU = 1500;
 
     private final MemoryUnderlay underlay;
     private final MemoryNetwork gossip;
 
-    /** @param passes whether packets pass from one address to another now */
+    /** @param passes tests whether packets from the first address currently reach the second */
     public MemoryPlatform(BiPredicate<InetAddress, InetAddress> passes) {
         super("in memory");
         this.underlay = new MemoryUnderlay(passes);

@@ -17,21 +17,22 @@ import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Where a node gets its devices, its socket and its waiting from: the one seam between the node and an operating system. */
+/** The only interface between a node and the operating system. It provides devices, sockets and pollers. */
 public interface Platform {
     /**
-     * The one that a configuration asks for.
+     * Returns the platform that the configuration selects.
      *
-     * @throws IOException if this machine does not have it
+     * @throws IOException if that platform is not available on this machine
      */
     static Platform choose(NodeConfig config) throws IOException {
         String obstacle = Linux.unavailableReason().orElse("");
         return switch (config.socket()) {
-            case PORTABLE -> new PortablePlatform("asked for");
+            case PORTABLE -> new PortablePlatform("as configured");
             case AUTO -> obstacle.isEmpty() ? new LinuxPlatform() : new PortablePlatform(obstacle);
             case LINUX -> {
                 if (!obstacle.isEmpty()) {
-                    throw new IOException("node \"" + config.name() + "\": no Linux socket: " + obstacle);
+                    throw new IOException(
+                            "node \"" + config.name() + "\": the Linux socket is not available: " + obstacle);
                 }
                 yield new LinuxPlatform();
             }
@@ -39,9 +40,9 @@ public interface Platform {
     }
 
     /**
-     * What the JDK alone offers.
+     * Returns the platform that uses only the JDK.
      *
-     * @param remark why it is taken, for people
+     * @param remark the human-readable reason for choosing it
      */
     static Platform portable(String remark) {
         return new PortablePlatform(remark);
@@ -49,15 +50,15 @@ public interface Platform {
 
     Poller openPoller() throws IOException;
 
-    /** How many workers a node has, unless it is told. */
+    /** Returns the default number of workers. */
     int workers();
 
-    /** A socket for each worker, all on one port. */
+    /** Opens one socket for each worker, all bound to the same port. */
     List<? extends UdpBatchSocket> openSockets(IpAddress address, int port, int workers, boolean offloads)
             throws IOException;
 
     /**
-     * Creates and configures the device of an endpoint that has one.
+     * Creates and configures the TUN device of an endpoint.
      *
      * @param mtu the network's inner MTU, in bytes
      */
@@ -65,52 +66,58 @@ public interface Platform {
             throws IOException;
 
     /**
-     * Creates a device in the node's own namespace, which somebody else moves to the workload's and configures.
+     * Creates a device in the node's own namespace, for another program to move to the workload's namespace and
+     * configure.
      *
-     * @param name that it has until then
+     * @param name the initial name of the device
      */
     default PacketDevice openLooseDevice(NetworkSpec network, String name, int mtu, int workers, boolean offloads)
             throws IOException {
-        throw new IOException("device " + name + ": this system has no devices that can be moved");
+        throw new IOException("device " + name + ": this platform does not support moving devices between namespaces");
     }
 
-    /** The name that an endpoint's device has where the workload is. */
+    /** Returns the name of an endpoint's device in the workload's namespace. */
     default String interfaceName(PacketDevice device) throws IOException {
         return device.name();
     }
 
-    /** Puts back what of {@link EndpointSpec#routes} is gone from the endpoint's namespace. */
+    /** Restores any of the {@link EndpointSpec#routes} that are missing from the endpoint's namespace. */
     default void restoreRoutes(EndpointSpec endpoint) throws IOException {}
 
-    /** Takes back what {@link #openDevice} has changed in the endpoint's namespace beside the device. */
+    /** Reverts the changes that {@link #openDevice} made to the endpoint's namespace, other than the device itself. */
     default void cleanUp(EndpointSpec endpoint) {}
 
-    /** Runs something, such as opening a socket, where an endpoint's workload is. Not for endpoints in memory. */
+    /**
+     * Runs code, for example to open a socket, in the namespace of an endpoint's workload. Not supported for in-memory
+     * endpoints.
+     */
     <T> T inside(EndpointSpec.Place place, Callable<T> code) throws IOException;
 
-    /** The largest packet of the interface that has the address, in bytes. */
+    /** Returns the MTU of the interface that has the address, in bytes. */
     int underlayMtu(IpAddress address) throws IOException;
 
-    /** The largest packet that the system takes for another host, in bytes; the interface's, where it does not say. */
+    /**
+     * Returns the operating system's path MTU to another host in bytes, or the interface's MTU if that is unavailable.
+     */
     default int pathMtu(IpAddress own, IpAddress peer) throws IOException {
         return underlayMtu(own);
     }
 
     /**
-     * Opens what exercises the data path before traffic does.
+     * Opens the loop with which the data path is warmed up.
      *
-     * @return null where there is nothing to be gained
+     * @return the loop, or null if this platform does not benefit from a warm-up
      */
     @Nullable
     Loop openLoop(IpAddress address, boolean offloads) throws IOException;
 
     /**
-     * A way from a device of a node's own through a socket back to that device, which nothing else uses.
+     * A private loop from a device through a socket back to the same device.
      *
-     * @param socket sends to the port it receives on
-     * @param device the endpoint's
-     * @param workload the other end of it
-     * @param isCompiling whether the JVM's optimizing compiler is at work
+     * @param socket a socket that sends to its own port
+     * @param device the node's end of the device
+     * @param workload the workload's end of the device
+     * @param isCompiling reports whether the JVM's optimizing compiler is busy
      */
     record Loop(UdpBatchSocket socket, PacketDevice device, PacketDevice workload, BooleanSupplier isCompiling) {}
 
@@ -120,21 +127,23 @@ public interface Platform {
     }
 
     /**
-     * Sends an echo request from the network namespace of the calling thread, and waits some seconds for the reply.
+     * Sends an echo request from the network namespace of the calling thread, and waits a few seconds for the reply.
      *
-     * @param request its ICMP header first
-     * @return the reply, its ICMP header first; null: none came
-     * @throws IOException this host sends none, or has no way there
+     * @param request the request, starting with its ICMP header
+     * @return the reply, starting with its ICMP header, or null on timeout
+     * @throws IOException if this host cannot send echo requests, or has no route to the destination
      */
     default byte @Nullable [] ping(IpAddress host, byte[] request) throws IOException {
-        throw new IOException("ping " + host + ": this system has no sockets for that");
+        throw new IOException("ping " + host + ": this platform has no ICMP sockets");
     }
 
-    /** What a workload's network namespace has by itself, before an endpoint is attached there. */
+    /** Returns the state of a workload's network namespace before an endpoint is attached to it. */
     default Surroundings surroundings(EndpointSpec.Place place) throws IOException {
         return Surroundings.NONE;
     }
 
-    /** Why it is this one, for people; empty if it is the best there is. */
+    /**
+     * Returns the human-readable reason why this platform was chosen, or an empty string if it is the preferred one.
+     */
     String remark();
 }

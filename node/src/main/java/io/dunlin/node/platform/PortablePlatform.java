@@ -16,11 +16,14 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** What the JDK alone offers: any operating system, no native access, endpoints in memory only. */
+/**
+ * The platform that uses only the JDK. It runs on any operating system without native access, and supports only
+ * in-memory endpoints.
+ */
 class PortablePlatform implements Platform {
     private final String remark;
 
-    /** @param remark why it was taken */
+    /** @param remark the reason why this platform was chosen */
     PortablePlatform(String remark) {
         this.remark = remark;
     }
@@ -30,7 +33,10 @@ class PortablePlatform implements Platform {
         return new NioPoller();
     }
 
-    /** The JDK lets sockets share a port on some systems only, and one keeps up with what it can do. */
+    /**
+     * Returns 1. The JDK supports port sharing only on some systems, and one worker is enough for the throughput of
+     * this platform.
+     */
     @Override
     public int workers() {
         return 1;
@@ -45,18 +51,19 @@ class PortablePlatform implements Platform {
 
     final void requireOne(int workers) {
         if (workers > 1) {
-            throw new IllegalArgumentException(
-                    workers + " workers: this node is portable (" + remark + "), and has one");
+            throw new IllegalArgumentException(workers + " workers requested, but this node uses the portable socket ("
+                    + remark + "), which supports only one");
         }
     }
 
     @Override
     public PacketDevice openDevice(NetworkSpec network, EndpointSpec endpoint, int mtu, int workers, boolean offloads) {
-        throw new IllegalArgumentException("endpoint \"" + endpoint.name()
-                + "\" wants a TUN device, but this node is portable (" + remark + "): make the endpoint inMemory()");
+        throw new IllegalArgumentException(
+                "endpoint \"" + endpoint.name() + "\" needs a TUN device, but this node uses the portable socket ("
+                        + remark + "): make the endpoint inMemory()");
     }
 
-    /** None: what it does is system calls for the most part, compiled or not. */
+    /** Returns null. This platform spends most of its time in system calls, so a warm-up does not help. */
     @Override
     public @Nullable Loop openLoop(IpAddress address, boolean offloads) {
         return null;
@@ -64,7 +71,7 @@ class PortablePlatform implements Platform {
 
     @Override
     public <T> T inside(EndpointSpec.Place place, Callable<T> code) throws IOException {
-        throw new IllegalArgumentException("an endpoint in memory is nowhere");
+        throw new IllegalArgumentException("an in-memory endpoint has no network namespace");
     }
 
     @Override
@@ -74,12 +81,12 @@ class PortablePlatform implements Platform {
 
     static int interfaceMtu(IpAddress address) throws IOException {
         InetAddress given = address.toInetAddress();
-        // all of 127.0.0.0/8 is the host's own (RFC 1122, 3.2.1.3), and the loopback interface lists but one of them
+        // All of 127.0.0.0/8 is local (RFC 1122 section 3.2.1.3), but the loopback interface lists only one address.
         InetAddress listed = given.isLoopbackAddress() ? InetAddress.getLoopbackAddress() : given;
         var networkInterface = NetworkInterface.getByInetAddress(listed);
         if (networkInterface == null) {
             throw new IOException("no interface of this host has the data-path address " + address
-                    + ": 'ip address' lists those there are");
+                    + ": run 'ip address' to list the available addresses");
         }
         return networkInterface.getMTU();
     }

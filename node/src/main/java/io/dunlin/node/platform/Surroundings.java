@@ -6,23 +6,23 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a network namespace has by itself.
+ * The identity and the existing default routes of a network namespace.
  *
- * @param namespace tells it from others; empty: there is none
- * @param hasIpv4Route whether it has a default route of IPv4
+ * @param namespace a unique identifier of the namespace, or an empty string if there is no namespace
+ * @param hasIpv4Route whether the namespace has an IPv4 default route
  */
 public record Surroundings(String namespace, boolean hasIpv4Route, boolean hasIpv6Route) {
     public static final Surroundings NONE = new Surroundings("", false, false);
 
-    // of the calling thread, as each may be in another namespace
+    // Per thread, because each thread may be in a different namespace.
     private static final Path THREAD = Path.of("/proc/thread-self");
 
-    /** A route that says that there is no way (RTF_REJECT in the kernel's route.h). */
+    /** The flag of an unreachable route (RTF_REJECT in the kernel's route.h). */
     private static final int REJECT = 0x200;
 
     private static final int HEXADECIMAL = 16;
 
-    /** Looks at the one that the calling thread is in. */
+    /** Reads the state of the calling thread's namespace. */
     public static Surroundings read() throws IOException {
         String namespace = Files.readSymbolicLink(THREAD.resolve("ns/net")).toString();
         return new Surroundings(
@@ -33,16 +33,22 @@ public record Surroundings(String namespace, boolean hasIpv4Route, boolean hasIp
 
     private static List<String> lines(String file) throws IOException {
         Path path = THREAD.resolve(file);
-        return Files.exists(path) ? Files.readAllLines(path) : List.of(); // without IPv6 there is none
+        return Files.exists(path) ? Files.readAllLines(path) : List.of(); // the file is missing if IPv6 is disabled
     }
 
-    /** Interface, destination, gateway, flags, three numbers, mask. */
+    /**
+     * Returns whether a line of /proc/net/route is a default route. Its fields are interface, destination, gateway,
+     * flags, three numbers and mask.
+     */
     static boolean isIpv4Default(String line) {
         String[] fields = line.strip().split("\\s+", -1);
         return fields.length > 7 && isZero(fields[1]) && isZero(fields[7]) && isWay(fields[3]);
     }
 
-    /** Destination, its prefix length, source, its prefix length, next hop, metric, two counts, flags, interface. */
+    /**
+     * Returns whether a line of /proc/net/ipv6_route is a default route. Its fields are destination, prefix length,
+     * source, prefix length, next hop, metric, two counts, flags and interface.
+     */
     static boolean isIpv6Default(String line) {
         String[] fields = line.strip().split("\\s+", -1);
         return fields.length > 9 && isZero(fields[0]) && isZero(fields[1]) && isWay(fields[8]);

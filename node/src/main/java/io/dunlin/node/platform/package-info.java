@@ -1,7 +1,8 @@
 /**
- * The one seam between a node and the operating system: devices, sockets, namespaces.
+ * The only interface between a node and the operating system: devices, sockets and namespaces.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.platform;

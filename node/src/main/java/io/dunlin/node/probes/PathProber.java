@@ -23,33 +23,34 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes the data path to each other node of the cluster, on a thread of its own, and says which ones are blocked while gossip gets through. The
- * workers send its questions and answer those of others. The same thread looks after the node's own address.
+ * Probes the data path to every other node from a dedicated thread, and reports paths that are blocked although gossip
+ * gets through. The workers send its probes and respond to those of other nodes. The same thread monitors the node's
+ * own underlay address.
  */
 public final class PathProber implements ProbeStage.Prober {
 
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /** The cluster and the data path, as far as probes need them. */
+    /** The parts of the cluster and the data path that probing needs. */
     public interface Node {
-        /** Rows of the nodes that are alive. */
+        /** Returns the gossip rows of the live nodes. */
         List<Row> nodes();
 
-        /** Where a node's data path is; null if that is not known. */
+        /** Returns a node's data-path address, or null if it is unknown. */
         @Nullable
         IpAddress vtepOf(String name);
 
-        /** Whether gossip reaches a node, and does not suspect it. */
+        /** Returns whether gossip considers the node alive and does not suspect it. */
         boolean isWell(String name);
 
-        /** Sends questions. Does not wait. */
+        /** Sends probes. Does not block. */
         void ask(List<ProbeStage.Question> questions);
     }
 
-    /** What the kernel knows of the way to another host. */
+    /** The kernel's information about routes to other hosts. */
     @FunctionalInterface
     public interface Routes {
-        /** The largest IP packet that gets there, in bytes. */
+        /** Returns the path MTU to the VTEP, in bytes. */
         int mtuTo(IpAddress vtep) throws IOException;
     }
 
@@ -66,7 +67,7 @@ public final class PathProber implements ProbeStage.Prober {
 
     private final PathMtus mtus = new PathMtus();
 
-    // on the thread, from watch and start on
+    // Confined to the prober's thread; initialized by watch and start.
     private @Nullable PathSizes sizes;
     private int whole;
     private @Nullable PeerPaths paths;
@@ -76,12 +77,12 @@ public final class PathProber implements ProbeStage.Prober {
     private volatile Map<String, PeerPath> known = Map.of();
 
     /**
-     * Makes a prober that asks nothing before {@link #start}.
+     * Creates a prober, which sends nothing until {@link #start} is called.
      *
-     * @param name the node's
-     * @param own its address on the underlay
-     * @param port of the data path
-     * @param random that nobody can foretell
+     * @param name the node's name
+     * @param own the node's address on the underlay
+     * @param port the data-path port
+     * @param random an unpredictable random source
      */
     public PathProber(
             String name,
@@ -102,9 +103,9 @@ public final class PathProber implements ProbeStage.Prober {
     }
 
     /**
-     * Begins to probe.
+     * Starts probing.
      *
-     * @param gossipInterval how often gossip looks after a member
+     * @param gossipInterval the probe interval of the gossip failure detector
      */
     public void start(Node node, Duration gossipInterval) {
         agent.execute(() -> paths = new PeerPaths(gossipInterval.multipliedBy(2), whole, random));
@@ -112,9 +113,9 @@ public final class PathProber implements ProbeStage.Prober {
     }
 
     /**
-     * Looks after the node's own address as well, and after the sizes of packets that other hosts are reached by, from now on.
+     * Starts monitoring the node's own address and the path MTUs to other hosts.
      *
-     * @param expectedMtu the largest packet that the node sends
+     * @param expectedMtu the size of the largest packet that the node sends
      */
     public void watch(UnderlayWatch.Underlay underlay, Routes routes, int expectedMtu) {
         agent.execute(() -> {
@@ -169,7 +170,10 @@ public final class PathProber implements ProbeStage.Prober {
         tell(current);
     }
 
-    /** One that is too long for the kernel finds out nothing more than the kernel knows. */
+    /**
+     * Limits a probe to the size that the kernel accepts. A larger probe would reveal nothing that the kernel does not
+     * already know.
+     */
     private ProbeStage.Question thatCanBeSent(ProbeStage.Question question) {
         int most = known().sendable(question.to());
         return question.size() <= most
@@ -192,7 +196,7 @@ public final class PathProber implements ProbeStage.Prober {
             }
             IpAddress vtep = node.vtepOf(row.owner());
             if (vtep == null) {
-                isComplete = false; // the news is on its way, or the node is refused
+                isComplete = false; // its announcement has not been processed yet, or was rejected
                 continue;
             }
             int number = NodeRecord.decode(row.value())
@@ -207,8 +211,8 @@ public final class PathProber implements ProbeStage.Prober {
         List<PeerPaths.Peer> blocked = current.takeBlocked();
         if (!blocked.isEmpty()) {
             PEERS.warn(
-                    "node {}: UDP port {} does not get through between {} and {}, though gossip does: workloads do not reach each other; look for a"
-                            + " firewall on these hosts and between them",
+                    "node {}: UDP port {} is blocked between {} and {}, although gossip gets through: workloads cannot reach each other; check the"
+                            + " firewalls on and between these hosts",
                     name,
                     port,
                     own,
@@ -216,7 +220,7 @@ public final class PathProber implements ProbeStage.Prober {
         }
         List<PeerPaths.Peer> mended = current.takeMended();
         if (!mended.isEmpty()) {
-            PEERS.info("node {}: UDP port {} gets through again between {} and {}", name, port, own, text(mended));
+            PEERS.info("node {}: UDP port {} is open again between {} and {}", name, port, own, text(mended));
         }
     }
 
@@ -226,12 +230,14 @@ public final class PathProber implements ProbeStage.Prober {
                 .toList());
     }
 
-    /** What is known of the paths to the other nodes, by their names. Any thread. */
+    /** Returns the state of the path to each other node, by node name. Thread-safe. */
     public Map<String, PeerPath> paths() {
         return known;
     }
 
-    /** Ends its thread. Not under the node's lock, for which that thread may wait. */
+    /**
+     * Stops the prober's thread. The caller must not hold the node's lock, because that thread may be waiting for it.
+     */
     public void stop() {
         agent.stop();
     }

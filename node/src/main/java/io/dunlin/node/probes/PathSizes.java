@@ -10,11 +10,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * How large packets may be on their way to each VTEP, by what the kernel heard from routers and interfaces and by what {@link SizeSearch} found out, and
- * tells the workers. One thread at a time.
+ * Tracks the path MTU to each VTEP and publishes it to the workers. It combines what the kernel has learned from
+ * routers and interfaces with the results of {@link SizeSearch}. Not thread-safe.
  */
 final class PathSizes {
-    /** Between two looks whether the kernel has forgotten what a router said: it does after ten minutes (net.ipv4.route.mtu_expires). */
+    /**
+     * The interval between checks whether the kernel has expired a learned path MTU, which it does after ten minutes
+     * (net.ipv4.route.mtu_expires).
+     */
     static final Duration PAUSE = Duration.ofSeconds(10);
 
     private final int whole;
@@ -25,8 +28,8 @@ final class PathSizes {
     private final Map<IpAddress, Integer> found = new HashMap<>();
 
     /**
-     * @param whole the largest packet that this host sends
-     * @param news gets a line for each change, for people
+     * @param whole the size of the largest packet that this host sends
+     * @param news receives a log message for each change
      */
     PathSizes(int whole, PathProber.Routes routes, PathMtus published, Consumer<String> news) {
         this.whole = whole;
@@ -35,13 +38,13 @@ final class PathSizes {
         this.news = news;
     }
 
-    /** The kernel refused packets to these because of their size: asks it which it takes. */
+    /** Queries the kernel's path MTU for the VTEPs to which it rejected packets as too big. */
     void refused(List<IpAddress> vteps) {
         vteps.forEach(this::ask);
         publish();
     }
 
-    /** Asks again about those that carried less. */
+    /** Queries the kernel again for the VTEPs that have a reduced path MTU. */
     void look() {
         if (!said.isEmpty()) {
             List.copyOf(said.keySet()).forEach(this::ask);
@@ -54,12 +57,12 @@ final class PathSizes {
         try {
             put(said, vtep, routes.mtuTo(vtep));
         } catch (IOException e) {
-            return; // no way there for now, which the data path counts: what was known may hold when there is one again
+            return; // currently no route, which the data path counts; keep the old value for when the route returns
         }
         tell(vtep, before);
     }
 
-    /** That much gets through, as probes found out. */
+    /** Records a path MTU that was found by probing. */
     void found(IpAddress vtep, int size) {
         int before = largest(vtep);
         put(found, vtep, size);
@@ -80,19 +83,19 @@ final class PathSizes {
     private void tell(IpAddress vtep, int before) {
         int now = largest(vtep);
         if (now < before) {
-            news.accept("only packets of up to " + now + " bytes get through to " + vtep + ", and the underlay has "
-                    + whole + ": workloads are told to send smaller ones");
+            news.accept("the path MTU to " + vtep + " is " + now + " bytes, below the underlay MTU of " + whole
+                    + ": workloads are told to send smaller packets");
         } else if (now > before) {
-            news.accept("packets of up to " + now + " bytes get through to " + vtep + " again");
+            news.accept("the path MTU to " + vtep + " has increased to " + now + " bytes");
         }
     }
 
-    /** The largest packet that the kernel takes, or that has been seen to get through. */
+    /** Returns the smaller of the kernel's path MTU and the probed path MTU. */
     int largest(IpAddress vtep) {
         return Math.min(said.getOrDefault(vtep, whole), found.getOrDefault(vtep, whole));
     }
 
-    /** The largest packet that the kernel takes. */
+    /** Returns the size of the largest packet that the kernel accepts for the VTEP. */
     int sendable(IpAddress vtep) {
         return said.getOrDefault(vtep, whole);
     }

@@ -17,34 +17,40 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data paths to a node's peers: says whom to probe when, and concludes from the answers which path is open and which is blocked. Time comes in
- * from outside. One thread at a time.
+ * The state of the data path to each peer. It schedules probes, and infers from the responses which paths are open and
+ * which are blocked. The caller supplies the time. Not thread-safe.
  *
- * <p>A path is blocked when {@value #LOST_IN_A_ROW} probes in a row are lost while gossip holds the peer for well. A peer that crashed is suspected by
- * then, and gossip has its own word for that.
+ * <p>A path is blocked when {@value #LOST_IN_A_ROW} consecutive probes are lost while gossip considers the peer alive.
+ * A crashed peer is suspected by then, and gossip reports that separately.
  */
 final class PeerPaths {
-    /** Probes that are lost in a row before a path counts as blocked. */
+    /** The number of consecutive lost probes after which a path counts as blocked. */
     static final int LOST_IN_A_ROW = 5;
 
-    /** From an answer to the next probe, give or take a quarter. With many peers it takes longer, as {@link #MOST_AT_ONCE} says. */
+    /**
+     * The time from a response to the next probe, with ±25% jitter. With many peers, {@link #MOST_AT_ONCE} makes it
+     * longer.
+     */
     static final Duration REST = Duration.ofSeconds(10);
 
-    /** Probes for each call of {@link #due}: some kilobytes a second, however many peers there are. */
+    /**
+     * The maximum number of peers probed per call of {@link #due}. It limits the traffic to a few kilobytes per second
+     * for any number of peers.
+     */
     static final int MOST_AT_ONCE = 50;
 
-    /** Gone peers that are remembered. */
+    /** The maximum number of departed peers to remember. */
     private static final int MOST_GONE = 1000;
 
     private final long patienceNanos;
     private final RandomGenerator random;
 
-    /** By name; those that were probed longest ago come first. */
+    /** The paths by peer name, least recently probed first. */
     private final Map<String, Path> paths = new LinkedHashMap<>();
 
     private final Map<Integer, Path> byNumber = new HashMap<>();
 
-    /** What was known last of peers that are gone: when they answered is asked then most of all. */
+    /** The last known state of departed peers, for which the time of last contact is of most interest. */
     private final Map<String, PeerPath> gone = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, PeerPath> eldest) {
@@ -59,7 +65,7 @@ final class PeerPaths {
     /**
      * Another node.
      *
-     * @param discriminator the number by which it answers probes; 0: it answers none
+     * @param discriminator the discriminator that probes to the node must carry, or 0 if it does not respond to probes
      */
     record Peer(String name, IpAddress vtep, int discriminator) {}
 
@@ -90,9 +96,10 @@ final class PeerPaths {
     }
 
     /**
-     * @param patience how long an answer may take. {@value #LOST_IN_A_ROW} times as long has to be enough for gossip to suspect a peer that crashed
-     * @param whole the largest packet that this host sends
-     * @param random spreads the probes, and draws the numbers that forgers have to guess
+     * @param patience the response timeout. {@value #LOST_IN_A_ROW} times this value must be enough for gossip to
+     *     suspect a crashed peer
+     * @param whole the size of the largest packet that this host sends
+     * @param random the source of jitter and of the probe identifiers that a forger would have to guess
      */
     PeerPaths(Duration patience, int whole, RandomGenerator random) {
         this.patienceNanos = patience.toNanos();
@@ -100,7 +107,7 @@ final class PeerPaths {
         this.random = random;
     }
 
-    /** These are the peers from now on. What is known of those that were there before, and have not changed, stays. */
+    /** Replaces the set of peers, keeping the state of those that are unchanged. */
     void meet(Collection<Peer> living, long nowNanos) {
         var now = new HashMap<String, Peer>();
         living.forEach(peer -> now.put(peer.name, peer));
@@ -128,7 +135,8 @@ final class PeerPaths {
         var path = new Path(peer, number, nowNanos, whole);
         if (before != null) {
             byNumber.remove(before.number);
-            path.state = before.state == State.BLOCKED ? State.BLOCKED : State.UNKNOWN; // said, and to be taken back
+            // stays blocked, so that its recovery is logged
+            path.state = before.state == State.BLOCKED ? State.BLOCKED : State.UNKNOWN;
             path.lastContact = before.lastContact;
         }
         PeerPath earlier = gone.remove(peer.name);
@@ -140,13 +148,13 @@ final class PeerPaths {
     }
 
     /**
-     * The probes that are to be sent now. To be called about once a second.
+     * Returns the probes to send now. Call it about once a second.
      *
-     * @param isWell whether gossip has no doubt of the node of that name
+     * @param isWell tests whether gossip considers the named node alive and does not suspect it
      */
     List<ProbeStage.Question> due(long nowNanos, Predicate<String> isWell) {
         var chosen = new ArrayList<Path>();
-        choose(chosen, nowNanos, true); // first those whose last probe was lost
+        choose(chosen, nowNanos, true); // peers whose last probe was lost come first
         choose(chosen, nowNanos, false);
         var questions = new ArrayList<ProbeStage.Question>();
         for (Path path : chosen) {
@@ -159,7 +167,7 @@ final class PeerPaths {
             path.isWaiting = true;
             path.dueNanos = nowNanos + (path.state == State.BLOCKED ? rest() : patienceNanos);
             paths.remove(path.peer.name);
-            paths.put(path.peer.name, path); // is the last one now
+            paths.put(path.peer.name, path); // moves the entry to the end
         }
         return questions;
     }
@@ -192,7 +200,7 @@ final class PeerPaths {
             return;
         }
         if (!isWell.test(path.peer.name)) {
-            path.lost = 0; // the host or all of the network may be down
+            path.lost = 0; // the host or the whole network may be down
             return;
         }
         path.lost++;
@@ -211,7 +219,7 @@ final class PeerPaths {
         return REST.toNanos() + random.nextLong(-quarter, quarter);
     }
 
-    /** An answer came from that VTEP to the question of that number; those to questions that nobody asked are passed over. */
+    /** Handles a response from a VTEP to the probe with the given identifier. Unsolicited responses are ignored. */
     void answered(IpAddress by, int number, long nowNanos, Instant time) {
         Path path = byNumber.get(number & ~SizeSearch.MOST);
         if (path == null || !path.peer.vtep.equals(by)) {
@@ -237,7 +245,7 @@ final class PeerPaths {
         }
     }
 
-    /** The largest packets that get through, by VTEP; of peers whose paths are open. */
+    /** Returns the probed path MTU of each VTEP whose path is open. */
     Map<IpAddress, Integer> sizes() {
         var sizes = new HashMap<IpAddress, Integer>();
         for (Path path : paths.values()) {
@@ -248,12 +256,12 @@ final class PeerPaths {
         return sizes;
     }
 
-    /** The peers whose paths were found blocked since the last time. */
+    /** Returns and clears the peers whose paths have become blocked since the last call. */
     List<Peer> takeBlocked() {
         return take(blocked);
     }
 
-    /** The peers whose blocked paths were found open since the last time. */
+    /** Returns and clears the peers whose blocked paths have recovered since the last call. */
     List<Peer> takeMended() {
         return take(mended);
     }
@@ -264,7 +272,7 @@ final class PeerPaths {
         return taken;
     }
 
-    /** By the peers' names, with those that are gone; a snapshot. */
+    /** Returns a snapshot of all paths by peer name, including those of departed peers. */
     Map<String, PeerPath> all() {
         var all = new HashMap<>(gone);
         paths.forEach((name, path) -> all.put(name, new PeerPath(path.peer.vtep, path.state, path.lastContact)));

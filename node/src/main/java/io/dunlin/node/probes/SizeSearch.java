@@ -5,43 +5,46 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Finds out how large packets get through to one peer, also where a router drops those that are too big without a word: questions are padded (RFC 9764), and
- * where the long one stays unanswered and the short one does not, all sizes that are usual on underlays are tried at once (RFC 8899). One thread.
+ * Discovers the path MTU to one peer, even if a router drops oversized packets silently. Probes are padded (RFC 9764).
+ * If the padded probe is lost while the short one is answered, all common underlay MTUs are probed at once (RFC 8899).
+ * Not thread-safe.
  */
 final class SizeSearch {
-    /** Sizes at most: they are told apart by the low bits of a question's number, of which 0 is the short one. */
+    /**
+     * The maximum number of sizes. The low bits of a probe's identifier encode the size, with 0 for the unpadded probe.
+     */
     static final int MOST = 31;
 
-    /** Long questions that are lost in a row before others are tried. */
+    /** The number of consecutive lost padded probes after which other sizes are tried. */
     static final int LOST_IN_A_ROW = 3;
 
-    /** After which larger ones are tried again, as kernels do (RFC 8201 section 4). */
+    /** The time after which larger sizes are tried again, as kernels do (RFC 8201 section 4). */
     static final Duration AGAIN = Duration.ofMinutes(10);
 
-    /** Questions from one long one to the next, while all is well. */
+    /** In the steady state, one round in this many includes a padded probe. */
     private static final int EVERY = 3;
 
-    /** Beyond it there is no wire but the host itself. */
+    /** The largest MTU of a physical link. An interface with a larger MTU is local to the host. */
     private static final int LARGEST = 9216;
 
-    /** What is left by PPPoE, tunnels in tunnels, clouds and VPNs, and round numbers below. */
+    /** The MTUs that are common with PPPoE, nested tunnels, clouds and VPNs, followed by round numbers. */
     private static final int[] USUAL = {
         8950, 8900, 8000, 4000, 1500, 1492, 1480, 1476, 1460, 1450, 1440, 1430, 1420, 1412, 1400, 1380, 1360, 1340,
         1320, 1300, 1280, 1200, 1100, 1000, 900, 800, 700, 576
     };
 
-    /** The largest first; none where there is nothing to find out. */
+    /** The candidate sizes in descending order; empty if no search is needed. */
     private final int[] sizes;
 
-    private int known; // the first that gets through, as far as is known
-    private int asked; // bits, one for each size
+    private int known; // the index of the largest size believed to get through
+    private int asked; // a bit mask with one bit per size
     private int answered;
     private int lost;
     private int rounds;
     private boolean isSearching;
     private long searchedNanos;
 
-    /** @param whole the largest packet that this host sends */
+    /** @param whole the size of the largest packet that this host sends */
     SizeSearch(int whole) {
         this.sizes = whole > LARGEST
                 ? new int[0]
@@ -50,9 +53,9 @@ final class SizeSearch {
     }
 
     /**
-     * Concludes from the answers to the last round, and says which sizes to ask by now: bits, one for each.
+     * Evaluates the responses to the last round, and returns the sizes to probe next as a bit mask.
      *
-     * @param wasAnswered whether the short question of the last round was
+     * @param wasAnswered whether the unpadded probe of the last round was answered
      */
     int next(boolean wasAnswered, long nowNanos) {
         if (sizes.length == 0) {
@@ -70,7 +73,7 @@ final class SizeSearch {
 
     private void conclude(boolean wasAnswered, long nowNanos) {
         if (asked == 0 || !wasAnswered) {
-            return; // where nothing gets through, it is not the size
+            return; // if nothing gets through, the size is not the cause
         }
         if (isSearching) {
             isSearching = false;
@@ -89,7 +92,10 @@ final class SizeSearch {
         answered |= 1 << index & asked;
     }
 
-    /** Whether the last round has to be concluded soon, because answers are missing or several sizes were tried. */
+    /**
+     * Returns whether the last round should be evaluated soon, because responses are missing or several sizes were
+     * probed.
+     */
     boolean isUndecided() {
         return asked != 0 && (isSearching || answered == 0);
     }
@@ -98,7 +104,7 @@ final class SizeSearch {
         return sizes[index];
     }
 
-    /** The largest packet that gets through, as far as is known; 0 if there is nothing to find out. */
+    /** Returns the current estimate of the path MTU, or 0 if no search is needed. */
     int largest() {
         return sizes.length == 0 ? 0 : sizes[known];
     }

@@ -5,18 +5,21 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Looks after a node's own address, which an administrator or a DHCP server may take away, and after its interface's MTU. One thread at a time. */
+/**
+ * Monitors the node's underlay address, which an administrator or a DHCP server may remove, and the MTU of its
+ * interface. Not thread-safe.
+ */
 public final class UnderlayWatch {
-    /** Between two looks, which cost some system calls for each interface. */
+    /** The interval between checks, each of which costs a few system calls per interface. */
     public static final Duration PAUSE = Duration.ofSeconds(5);
 
     private static final int GONE = -1;
 
-    /** What the node sits on. */
+    /** The underlay interface of the node. */
     @FunctionalInterface
     public interface Underlay {
         /**
-         * The largest packet that the interface with the address carries.
+         * Returns the MTU of the interface that has the node's address.
          *
          * @throws IOException if no interface of this host has the address
          */
@@ -30,10 +33,10 @@ public final class UnderlayWatch {
     private int before;
 
     /**
-     * Begins with an address that is there.
+     * Creates a monitor for an address that currently exists.
      *
-     * @param expected the largest packet that the node sends
-     * @param warnings gets a line for each change, for people
+     * @param expected the size of the largest packet that the node sends
+     * @param warnings receives a log message for each change
      */
     public UnderlayWatch(IpAddress own, int expected, Underlay underlay, Consumer<String> warnings) {
         this.own = own;
@@ -43,21 +46,21 @@ public final class UnderlayWatch {
         this.before = expected;
     }
 
-    /** Compares what is there with what was there at the last look. */
+    /** Reports any change since the previous check. */
     public void look() {
-        int now = Math.min(mtu(), expected); // more than the node needs makes no difference
+        int now = Math.min(mtu(), expected); // a larger MTU than the node needs makes no difference
         if (now == before) {
             return;
         }
         if (now == GONE) {
-            warnings.accept("its address " + own
-                    + " is gone from this host: no other node reaches its workloads until it is back. Where the host has"
-                    + " another address for good, give that to the node and start it anew");
+            warnings.accept("the data-path address " + own
+                    + " has been removed from this host: other nodes cannot reach its workloads until it is restored. If the"
+                    + " host's address has changed permanently, configure the new one and restart the node");
         } else if (now < expected) {
-            warnings.accept("the interface of " + own + " carries packets of " + now + " bytes now, and had " + expected
-                    + ": workloads are told to send smaller ones");
+            warnings.accept("the MTU of the interface with " + own + " has dropped from " + expected + " to " + now
+                    + " bytes: workloads are told to send smaller packets");
         } else {
-            warnings.accept(own + " is there as it was at the start");
+            warnings.accept(own + " is back with its original MTU");
         }
         before = now;
     }

@@ -1,7 +1,8 @@
 /**
- * Whether the data path to each other node gets through: the probes that find out, and what is said of it.
+ * Probes that test the data path to each other node for reachability and path MTU.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.probes;

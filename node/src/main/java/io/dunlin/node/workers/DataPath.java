@@ -31,26 +31,36 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker with all that is its own: a socket on the data-path port, both paths and their memory, counters. A node has one or several
- * side by side, which share the forwarding table and the flows of services, and nothing else; a flow between endpoints keeps to one of them.
+ * One worker and the resources that it owns: a socket on the data-path port, both paths with their buffers, and
+ * counters. A node has one or more, which share only the forwarding table and the service flows. Each flow between
+ * endpoints is handled by one worker.
  *
- * <p>Methods may be called from any thread, one at a time.
+ * <p>Methods may be called from any thread, but not concurrently.
  */
 public final class DataPath implements AutoCloseable {
-    /** Receives that make a batch. More amortizes system calls better, fewer keep a round trip short. */
+    /** The number of receive operations per batch. More amortize system calls better, and fewer reduce latency. */
     private static final int SLOTS = 64;
 
-    /** Reads of a device that make a batch where the kernel cuts messages: as many as one message takes. That is 8 % more small packets than with half as many. */
+    /**
+     * The number of device reads per batch when the kernel supports UDP GSO: the maximum number of segments in one
+     * message. This forwards 8% more small packets than half that number does.
+     */
     private static final int SLOTS_OF_A_MESSAGE = PacketBatch.MAX_SEGMENTS;
-    /** Packets of a batch, where the kernel has joined them, and segments it is cut into: those of 16 calls with UDP_SEGMENT. */
+    /** The maximum number of packets in a batch after GRO or segmentation: enough for 16 calls with UDP_SEGMENT. */
     private static final int BATCH = 16 * PacketBatch.MAX_SEGMENTS;
-    /** Bytes of a slot: any IP packet. Untouched slots cost address space only. */
+    /** The size of a slot in bytes, which fits any IP packet. Untouched slots use only address space. */
     private static final int ROOM = 65_535;
 
-    /** Batches of one source before the others have their turn. The acknowledgements of all of them then go back in one message, and wake the other side once. */
+    /**
+     * The number of batches to take from one source before serving the others. Their acknowledgments then return in one
+     * message, which wakes the peer only once.
+     */
     private static final int TURN = 2;
 
-    /** Bytes that fill a batch: seven super-packets, which a device may take as one. That saves more than it costs in the L2 cache (docs/adr/0035). */
+    /**
+     * The number of bytes at which a batch is full: seven GSO packets, which a device may accept as one. The saving
+     * outweighs the extra L2 cache misses (docs/adr/0035).
+     */
     static final int ENOUGH_BYTES = 400 << 10;
 
     private final int number;
@@ -64,17 +74,18 @@ public final class DataPath implements AutoCloseable {
     private final OutboundPath outbound;
     private final Counters counters = new Counters();
 
-    /** Worker's thread. */
+    /** The active trace, or null. Confined to the worker's thread. */
     private @Nullable PacketTrace trace;
 
     /**
      * Starts the worker.
      *
-     * @param number its own among the node's, from 0 on
-     * @param underlay becomes its own, and is closed with it
-     * @param poller becomes its own, and is closed with it
-     * @param table published with release, read with acquire once per batch
-     * @param services what all of the node's have in common
+     * @param number the worker's index within the node, starting at 0
+     * @param underlay the socket, which this object takes ownership of
+     * @param poller the poller, which this object takes ownership of
+     * @param table the forwarding table, published with release semantics and read with acquire semantics once per
+     *     batch
+     * @param services the load-balancing state that all workers share
      */
     DataPath(
             String node,
@@ -116,7 +127,7 @@ public final class DataPath implements AutoCloseable {
                 try {
                     return inbound.run(table.getAcquire(), trace, now);
                 } catch (IOException e) {
-                    // The worker gives up on the socket, so this failure never repeats.
+                    // The worker stops using the socket, so this failure never repeats.
                     errors.raise("data path", "its socket failed (" + e.getMessage() + "): restart the node");
                     throw e;
                 }
@@ -127,7 +138,7 @@ public final class DataPath implements AutoCloseable {
         }
     }
 
-    /** Has a source go on while it fills batches, up to {@link #TURN} of them. */
+    /** Returns a duty that keeps reading from a source while it fills batches, for up to {@link #TURN} batches. */
     private Poller.Duty turn(PacketBatch batch, Poller.Duty path) {
         return now -> {
             int received = 0;
@@ -144,17 +155,17 @@ public final class DataPath implements AutoCloseable {
         worker.post(() -> outbound.sendLate(answer, table.getAcquire()));
     }
 
-    /** Asks other nodes whether the data path gets through. Does not wait. */
+    /** Sends data-path probes to other nodes. Does not block. */
     void ask(IpAddress own, List<ProbeStage.Question> questions) {
         worker.post(() -> outbound.ask(own, questions));
     }
 
-    /** Runs something short on the worker's thread, in the network namespace that the node was started in. */
+    /** Runs a short task on the worker's thread, in the network namespace in which the node was started. */
     <T> T inside(Callable<T> code) throws IOException {
         return worker.call(code);
     }
 
-    /** As {@link UdpBatchSocket#kind}. */
+    /** Delegates to {@link UdpBatchSocket#kind}. */
     String socketKind() {
         return underlay.kind();
     }
@@ -163,7 +174,7 @@ public final class DataPath implements AutoCloseable {
         return counters;
     }
 
-    /** Takes packets from the device's queue for this worker from now on. */
+    /** Starts reading packets from this worker's queue of the device. */
     void serve(PacketDevice device, String endpoint, int vni) throws IOException {
         PacketDevice queue = device.queue(number);
         worker.add(
@@ -172,14 +183,14 @@ public final class DataPath implements AutoCloseable {
                 turn(outboundBatch, now -> outbound.run(queue, vni, table.getAcquire(), trace, now)));
     }
 
-    /** Lets go of it. When this returns, no batch is under way that began before. */
+    /** Stops reading from the device. When this method returns, all batches that started earlier have completed. */
     void release(PacketDevice device) throws IOException {
         worker.remove(device.queue(number));
     }
 
     /**
-     * When this returns, packets are sealed and opened by these associations, no prepared key of another is left here, and what waited for one of
-     * them has been sent.
+     * Installs the associations. When this method returns, they are in use, the prepared keys of all others are wiped,
+     * and the packets that were waiting for them have been sent.
      */
     void adopt(SecurityAssociations associations, AeadEngine engine) throws IOException {
         worker.call(() -> {
@@ -189,12 +200,12 @@ public final class DataPath implements AutoCloseable {
         });
     }
 
-    /** Services have changed: flows may have to end. Any thread. */
+    /** Triggers a flow sweep after services have changed, because flows may have to be closed. Thread-safe. */
     void sweep() {
         worker.wake();
     }
 
-    /** Writes down the next packets' ways; null: no more. */
+    /** Starts tracing packets to the given output, or stops tracing if it is null. */
     void trace(PacketTrace.@Nullable Lines lines) throws IOException {
         worker.call(() -> {
             trace = lines == null ? null : new PacketTrace(lines, BATCH);
@@ -202,14 +213,14 @@ public final class DataPath implements AutoCloseable {
         });
     }
 
-    /** Worker's thread. */
+    /** Clears the trace once it is complete. Runs on the worker's thread. */
     private void forgetFinishedTrace() {
         if (trace != null && trace.isDone()) {
             trace = null;
         }
     }
 
-    /** When packets have waited for an association long enough. */
+    /** Fires when packets that are waiting for a security association expire. */
     private final class HeldPacketsAlarm implements Worker.Alarm {
         @Override
         public boolean isSet() {
@@ -227,7 +238,7 @@ public final class DataPath implements AutoCloseable {
         }
     }
 
-    /** Ends the worker, then closes its socket and frees its memory. Idempotent. */
+    /** Stops the worker, then closes its socket and frees its memory. Idempotent. */
     @Override
     public void close() {
         worker.close();

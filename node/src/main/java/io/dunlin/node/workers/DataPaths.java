@@ -28,7 +28,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** The workers of a node, one {@link DataPath} each: started and ended together, told the same, and counted as one. Any thread, one at a time. */
+/**
+ * The workers of a node, each with its own {@link DataPath}. They are started, configured and stopped together, and
+ * their counters are summed. Methods may be called from any thread, but not concurrently.
+ */
 public final class DataPaths implements AutoCloseable {
     private final List<DataPath> all;
     private final FlowTable flows;
@@ -42,10 +45,11 @@ public final class DataPaths implements AutoCloseable {
     }
 
     /**
-     * Opens a socket for each worker and starts it. If one fails, all that was opened is closed.
+     * Opens a socket for each worker and starts the workers. On failure, everything that was opened is closed.
      *
-     * @param table published with release, read with acquire once per batch
-     * @param services what all of them have in common
+     * @param table the forwarding table, published with release semantics and read with acquire semantics once per
+     *     batch
+     * @param services the load-balancing state that all workers share
      */
     public static DataPaths start(
             NodeConfig config,
@@ -76,7 +80,7 @@ public final class DataPaths implements AutoCloseable {
                         prober,
                         nanoClock,
                         errors));
-                sockets.removeFirst(); // from here on it is the path's to close
+                sockets.removeFirst(); // the data path now owns the socket
             }
         } catch (IOException | RuntimeException e) {
             started.forEach(DataPath::close);
@@ -95,22 +99,25 @@ public final class DataPaths implements AutoCloseable {
         return paths;
     }
 
-    /** One for each worker. */
+    /** Returns the data path of each worker. */
     public List<DataPath> all() {
         return all;
     }
 
-    /** As {@code OverlayNode.socketKind}. */
+    /** Implements {@code OverlayNode.socketKind}. */
     public String socketKind() {
         return socketKind;
     }
 
-    /** Runs something short in the network namespace that the node was started in, whatever that of the calling thread is. Threads that it starts are there too. */
+    /**
+     * Runs a short task in the network namespace in which the node was started, regardless of the caller's namespace.
+     * Threads that the task starts inherit that namespace.
+     */
     public <T> T inside(Callable<T> code) throws IOException {
         return all.getFirst().inside(code);
     }
 
-    /** Packets that came from endpoints and from the underlay so far. */
+    /** Returns the total number of packets received from endpoints and from the underlay. */
     public long received() {
         long received = 0;
         for (DataPath path : all) {
@@ -134,7 +141,7 @@ public final class DataPaths implements AutoCloseable {
     }
 
     /**
-     * Asks other nodes whether the data path gets through to them. Does not wait; {@link ProbeStage.Prober} gets the answers.
+     * Sends data-path probes to other nodes. Does not block; {@link ProbeStage.Prober} receives the responses.
      *
      * @param own this node's address on the underlay
      */
@@ -142,7 +149,7 @@ public final class DataPaths implements AutoCloseable {
         all.getFirst().ask(own, questions);
     }
 
-    /** See {@link DataPath#sweep}: one of them does it for all. */
+    /** Triggers a {@linkplain DataPath#sweep flow sweep}, which the first worker performs for all. */
     public void sweep() {
         all.getFirst().sweep();
     }

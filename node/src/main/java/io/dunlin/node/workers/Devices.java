@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The endpoints' devices of a node: opens them, and has the workers serve them. */
+/** Opens the devices of a node's endpoints and registers them with the workers. */
 public final class Devices {
     private final Platform platform;
     private final List<DataPath> dataPaths;
@@ -25,9 +25,9 @@ public final class Devices {
     }
 
     /**
-     * Makes an endpoint's device. Workers take packets from it from now on.
+     * Creates an endpoint's device and makes the workers read from it.
      *
-     * @param network with its VNI
+     * @param network the network's specification, which must include its VNI
      */
     public PacketDevice open(NetworkSpec network, EndpointSpec endpoint, EndpointOptions options, int mtu)
             throws IOException {
@@ -51,7 +51,10 @@ public final class Devices {
                 : platform.openDevice(network, endpoint, mtu, dataPaths.size(), offloads);
     }
 
-    /** Takes packets from each queue of the device by the worker of that number, or from its only one by any. */
+    /**
+     * Registers each queue of the device with the worker that has the same index. A device with a single queue is
+     * registered with one of the workers.
+     */
     public void serve(PacketDevice device, String endpoint, int vni) throws IOException {
         var served = new ArrayList<DataPath>();
         try {
@@ -67,18 +70,21 @@ public final class Devices {
         }
     }
 
-    /** Lets go of a device whose routes are gone, and closes it. */
+    /** Unregisters and closes a device whose routes have been removed. */
     public void release(PacketDevice device) throws IOException {
         try {
             for (DataPath path : dataPaths) {
-                path.release(device); // after that no batch of the path is under way that saw the routes
+                path.release(device); // also waits for any batch that still uses the old routes
             }
         } finally {
             device.close();
         }
     }
 
-    /** Who receives from a device: a device in memory has one queue, whose worker its name chooses. */
+    /**
+     * Returns the workers that read from a device. For a single queue, as in an in-memory device, the worker is
+     * selected by hashing the device's name.
+     */
     private List<DataPath> pathsOf(PacketDevice device) {
         if (device.queues() > 1) {
             return dataPaths;

@@ -3,29 +3,43 @@ package io.dunlin.node.workers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a worker looks for the next packet instead of sleeping. To wake an idle processor takes longer than a packet's whole way through the node, so a worker stays awake while
- * single packets come from two sides by turns, each soon after the other: somebody waits for every one of them. Bulk, floods, packets that are far apart and an idle node never poll.
+ * Decides whether a worker busy-polls for the next packet instead of sleeping. Waking an idle processor takes longer
+ * than forwarding a packet, so a worker polls during request/response traffic: single packets that arrive from
+ * alternating sources in quick succession. Bulk transfers, floods, sparse packets and idle periods never cause polling.
  *
- * <p>After a dialogue has ended, the worker sleeps between packets for a pause, which is twice as long each time. It is long at once where polling lost the processor, so a busy host
- * hardly polls. The packets of a pause need not come in a row: a machine that is slow to wake never has thousands of prompt ones without a late one (docs/adr/0035). Worker's thread.
+ * <p>When polling stops, the worker sleeps between packets for a backoff period, which doubles each time. The backoff
+ * is long from the start if the worker was preempted while polling, so a busy host hardly polls. It counts prompt
+ * packets that need not be consecutive, because a machine that wakes slowly never sees thousands in a row
+ * (docs/adr/0035). Confined to the worker's thread.
  */
 final class Dialogue {
-    /** The longest wait for a packet. It has room for the wake-ups of a peer that sleeps, or each of two nodes would wait for the other to begin. */
+    /**
+     * The longest time to poll for one packet. It allows for the wake-up latency of a sleeping peer; otherwise each of
+     * two nodes would wait for the other to start polling.
+     */
     static final long PROMPT_NANOS = 400_000;
 
-    /** What late packets may take together before they end a dialogue. In a virtual machine the first ones are often late, and then no more. */
+    /**
+     * The total delay of late packets after which polling stops. In a virtual machine, the first few packets are often
+     * late.
+     */
     static final long PATIENCE_NANOS = 20_000_000;
 
-    /** A look that takes longer has waited for another program's time slice, which a worker that is woken need not do. */
+    /**
+     * A poll that takes longer than this was preempted for another process's time slice, a delay that a sleeping worker
+     * avoids.
+     */
     static final long LONGEST_LOOK_NANOS = 1_000_000;
 
-    /** So many prompt packets in a row begin a dialogue. */
+    /** The number of consecutive prompt packets that start polling. */
     static final int PROOF = 16;
 
-    /** So many more in a row make up for all late ones, and for all pauses. */
+    /** The number of further consecutive prompt packets that reset the accumulated delay and the backoff. */
     static final int SUCCESS = 64;
 
-    /** Ends a wait also where the clock stands still, as in simulations. */
+    /**
+     * The maximum number of polls per packet, which bounds the wait even if the clock stands still, as in simulations.
+     */
     static final int MOST_LOOKS = 2000;
 
     private static final int LEAST_PAUSE = 16;
@@ -40,18 +54,18 @@ final class Dialogue {
     private int successes;
     private long lateNanos;
 
-    /** Prompt packets that are still to be slept for. */
+    /** The number of prompt packets that remain in the current backoff. */
     private int pause;
 
     private int nextPause = LEAST_PAUSE;
 
-    /** Whether the next packet is about to come. */
+    /** Returns whether the worker should poll, because the next packet is expected soon. */
     boolean isOn() {
         return looksLeft > 0;
     }
 
-    /** Notes what a source brought. */
-    @SuppressWarnings("ReferenceEquality") // a source is an identity
+    /** Records the packets received from a source. */
+    @SuppressWarnings("ReferenceEquality") // sources are compared by identity
     void heard(Object source, int packets, long nowNanos) {
         looked(nowNanos);
         long gap = nowNanos - lastNanos;
@@ -67,7 +81,7 @@ final class Dialogue {
         looksLeft = isUnderWay() ? MOST_LOOKS : 0;
     }
 
-    /** Notes a look that found nothing. */
+    /** Records a poll that found nothing. */
     void heardNothing(long nowNanos) {
         looked(nowNanos);
         looksLeft = nowNanos - lastNanos > PROMPT_NANOS ? 0 : Math.max(looksLeft - 1, 0);

@@ -7,8 +7,8 @@ import io.dunlin.vxlan.ForwardingTable;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * When the flows of services are to be gone through: each second, and as soon as services change, slice by slice, so that packets do not wait for a
- * whole round. On one worker of a node.
+ * Schedules the sweep of the service flows: every second, and immediately after services change. The sweep runs in
+ * slices, so that packets never wait for a full pass. Only one worker of a node runs it.
  */
 final class SweepAlarm implements Worker.Alarm {
     private final ServiceFlows shared;
@@ -16,7 +16,7 @@ final class SweepAlarm implements Worker.Alarm {
     private final OutboundPath outbound;
     private final AtomicReference<ForwardingTable> routes;
 
-    /** When it was asked last: what is due at once has been due since. */
+    /** When the alarm last fired. Work that is due immediately is treated as due since then. */
     private long rangNanos;
 
     SweepAlarm(

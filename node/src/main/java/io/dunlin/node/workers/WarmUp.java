@@ -28,52 +28,57 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exercises the data path, so that the JVM has compiled it before traffic needs it: {@linkplain WarmUpTraffic
- * packets} go from a device of its own through {@link OutboundPath}, a socket that sends to itself, and {@link InboundPath}, back to that
- * device; every other pair of rounds passes a {@linkplain WarmUpServices service}. Neither the node's networks nor its counters see anything
- * of it, and nothing leaves the host.
+ * Exercises the data path so that the JIT compiler has compiled it before real traffic arrives.
+ * {@linkplain WarmUpTraffic Synthetic packets} travel from a private device through {@link OutboundPath}, a socket that
+ * sends to itself, and {@link InboundPath} back to the device. Every other pair of rounds goes through a
+ * {@linkplain WarmUpServices service}. The node's networks and counters are not affected, and no traffic leaves the
+ * host.
  *
- * <p>Belongs to the thread that makes it.
+ * <p>Confined to the thread that creates it.
  */
 public final class WarmUp implements AutoCloseable {
-    /** The number by which the node probes itself now and then, as others will. */
+    /** The discriminator with which the warm-up occasionally probes itself, to exercise the probe code. */
     private static final int PROBED = 1;
 
     /**
-     * Rounds, most of them of {@value #MOST_PACKETS} packets at most. The JVM compiles for good what it has seen 5,000 times at the least, and what
-     * it inlines comes first; fewer rounds end before the last method's turn has come.
+     * The minimum number of rounds, most of which have at most {@value #MOST_PACKETS} packets. The optimizing compiler
+     * needs at least 5,000 invocations of a method, and compiles inlined methods first. With fewer rounds, the last
+     * methods would not be compiled.
      */
     private static final int ROUNDS = 20_000;
 
     /**
-     * What waits for the compiler falls out of its queue if it is not called meanwhile, so rounds go on until the compiler rests; but not for ever, as it may
-     * have more to do than this.
+     * The maximum number of rounds. A queued method is dropped from the compile queue if it is not called, so the
+     * rounds continue until the compiler is idle. They are bounded because it may have unrelated work.
      */
     private static final int MOST_ROUNDS = 3 * ROUNDS;
 
-    /** Between two looks at the compiler. */
+    /** The number of rounds between two checks of the compiler's activity. */
     private static final int LOOK = 512;
 
-    /** So many looks in a row say that it rests, and is not between two methods. */
+    /**
+     * The number of consecutive idle checks which show that the compiler has finished, and is not just between two
+     * methods.
+     */
     private static final int RESTS = 3;
 
     private static final int MOST_PACKETS = 4;
 
-    /** One in so many rounds fills the batch. */
+    /** One round in this many fills the batch with small packets. */
     private static final int BURST = 16;
 
-    /** One in so many fills it with a stream, which takes as long as twenty other rounds. */
+    /** One round in this many fills the batch with a bulk stream, which takes as long as twenty other rounds. */
     private static final int BULK = 64;
 
     private static final int SLOTS = 16;
     private static final int ROOM = 65_535;
-    // Networks: in the clear, then encrypted; without services and with.
+    // The VNIs of four networks: plaintext and encrypted, each without and with services.
     private static final int PLAIN = 1;
     private static final int SERVED = 2;
     private static final int ENCRYPTED = 3;
     private static final int ENCRYPTED_SERVED = 4;
 
-    /** Rounds from one to the next that opens the services' connections anew. */
+    /** The number of rounds after which the service connections are reopened. */
     private static final int REOPENING = 64;
 
     private static final int SPI = 0x8000_0000;
@@ -84,7 +89,7 @@ public final class WarmUp implements AutoCloseable {
     private final PacketDevice workload;
     private final BooleanSupplier isCompiling;
 
-    /** The loop becomes its own, and is closed with it. */
+    /** Creates a warm-up that takes ownership of the loop. */
     public WarmUp(Platform.Loop loop) {
         this.socket = loop.socket();
         this.device = loop.device();
@@ -93,10 +98,10 @@ public final class WarmUp implements AutoCloseable {
     }
 
     /**
-     * Runs to the end, or until it is told to stop.
+     * Runs the warm-up until it completes or {@code stop} returns true.
      *
-     * @param engine with which every other round is of an encrypted network; null: none is
-     * @return whether it ran to the end
+     * @param engine the engine with which every other round is encrypted, or null for no encryption
+     * @return whether it ran to completion
      */
     public boolean run(BooleanSupplier stop, @Nullable AeadEngine engine) throws IOException {
         var traffic = new WarmUpTraffic(WarmUpTraffic.THERE);
@@ -123,7 +128,7 @@ public final class WarmUp implements AutoCloseable {
                     services.there(),
                     counters,
                     limit,
-                    probes); // that there is one batch alone is no bet either
+                    probes); // keeps the compiler from speculating that there is only one batch
             ForwardingTable here = table(WarmUpTraffic.HERE, WarmUpTraffic.THERE);
             ForwardingTable there = table(WarmUpTraffic.THERE, WarmUpTraffic.HERE);
             int round = 0;
@@ -145,7 +150,7 @@ public final class WarmUp implements AutoCloseable {
                 if (round / 4 % BURST == 0) {
                     next.fillWithSmall(outboundBatch);
                 } else if (round / 4 % BULK == 1) {
-                    // Two batches, as in a worker's turn: more arrives than one packet for a device holds.
+                    // Two batches, as a worker would read: more data arrives than fits in one packet for a device.
                     next.fillWithBulk(outboundBatch);
                     send(outboundBatch, outbound, network, here, round);
                     next.fillWithBulk(outboundBatch);
@@ -153,7 +158,7 @@ public final class WarmUp implements AutoCloseable {
                     next.fill(outboundBatch, 1 + round / 4 % MOST_PACKETS);
                 }
                 send(outboundBatch, outbound, network, here, round);
-                for (int i = 0; i < MOST_PACKETS; i++) { // the last ones find nothing, as happens
+                for (int i = 0; i < MOST_PACKETS; i++) { // the last calls find nothing, as in production
                     (round % 8 == 0 ? other : inbound).run(there, null, round);
                 }
                 do {
@@ -170,7 +175,7 @@ public final class WarmUp implements AutoCloseable {
         workload.send(batch, 0, batch.count());
         path.run(device, network, table, null, round);
         if (batch.isFull()) {
-            path.run(device, network, table, null, round); // finds nothing, as a worker's second batch may
+            path.run(device, network, table, null, round); // finds nothing, as a worker's second read may
         }
     }
 
@@ -185,7 +190,7 @@ public final class WarmUp implements AutoCloseable {
         return isServed ? SERVED : PLAIN;
     }
 
-    /** As one host sees it: what is local to it, and what lies behind the other, which has the same address on the underlay. */
+    /** Returns the forwarding table of one of the two simulated hosts, which share an underlay address. */
     private ForwardingTable table(List<IpAddress> local, List<IpAddress> remote) {
         return ForwardingTable.empty().with(edit -> {
             for (int number : new int[] {PLAIN, SERVED, ENCRYPTED, ENCRYPTED_SERVED}) {
@@ -203,7 +208,10 @@ public final class WarmUp implements AutoCloseable {
         return IpAddress.of(socket.localAddress().getAddress());
     }
 
-    /** With itself. The key is no secret: what it seals is made up here, and goes nowhere. */
+    /**
+     * Returns security associations of the socket with itself. The key need not be secret, because the packets are
+     * synthetic and never leave the host.
+     */
     private SecurityAssociations associations() {
         var spi = new Spi(SPI);
         var out = new OutboundSa(spi, new SaKey(new byte[20]), true, Long.MAX_VALUE);

@@ -22,17 +22,17 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The services of the warm-up: one on each side, with one VIP. {@linkplain WarmUpTraffic Traffic} goes one way, and is both: what clients here
- * send to the VIP, whose backend is there; and what a backend here answers clients there, who asked the VIP for it.
- *
+ * The services of the warm-up: one on each side, with the same virtual IP. The {@linkplain WarmUpTraffic traffic} flows
+ * in only one direction but plays two roles: requests from local clients to a remote backend, and replies from a local
+ * backend to remote clients.
  * <pre>
  *   here:50000 → VIP:5201    becomes    here:50000 → there:5201    becomes    VIP:50000 → there:5201
  * </pre>
  *
- * <p>Belongs to the thread that makes it.
+ * <p>Confined to the thread that creates it.
  */
 final class WarmUpServices {
-    /** One of each version: documentation's addresses (RFC 5737, RFC 3849). */
+    /** One address of each IP version, from the documentation ranges (RFC 5737, RFC 3849). */
     static final List<IpAddress> VIPS = List.of(IpAddress.parse("192.0.2.80"), IpAddress.parse("2001:db8::80"));
 
     private static final int TTL = 64;
@@ -41,7 +41,7 @@ final class WarmUpServices {
     private final ServiceStage there;
     private final int[] vnis;
 
-    /** @param vnis networks that have the services */
+    /** @param vnis the networks that have the services */
     WarmUpServices(Counters counters, IcmpErrorLimit limit, int... vnis) {
         this.here = stage(WarmUpTraffic.THERE, counters, limit, vnis);
         this.there = stage(WarmUpTraffic.HERE, counters, limit, vnis);
@@ -65,21 +65,21 @@ final class WarmUpServices {
         return new ServiceStage(new ServiceFlows(flows, new AtomicReference<>(table), networks), counters, limit);
     }
 
-    /** The stage of clients here. */
+    /** Returns the balancing stage for the clients on the sending side. */
     ServiceStage here() {
         return here;
     }
 
-    /** The stage of clients there. */
+    /** Returns the balancing stage for the clients on the receiving side. */
     ServiceStage there() {
         return there;
     }
 
     /**
-     * Ends all TCP connections and opens them anew, as their other side would: traffic by itself never gets beyond their first packet, or their
-     * last.
+     * Closes and reopens all TCP connections, simulating both peers. One-way traffic alone would never complete a
+     * handshake or a close.
      *
-     * @param batch is used up
+     * @param batch a scratch batch, whose contents are overwritten
      */
     void open(PacketBatch batch, long nowNanos) {
         for (int vni : vnis) {
@@ -120,7 +120,7 @@ final class WarmUpServices {
         stage.inbound(batch, udp(batch, backend, port, client, clientPort), vni, nowNanos);
     }
 
-    /** Adds a segment without data. @return its index */
+    /** Appends a TCP segment without payload, and returns its index. */
     private static int tcp(PacketBatch batch, IpAddress from, int fromPort, IpAddress to, int toPort, int flags) {
         int transport =
                 IpHeader.write(batch.memory(), batch.nextStart(), TcpHeader.LENGTH, TTL, IpProtocol.TCP, from, to);
@@ -128,7 +128,7 @@ final class WarmUpServices {
         return append(batch, transport + TcpHeader.LENGTH);
     }
 
-    /** Adds a datagram without data, and without a checksum. @return its index */
+    /** Appends a UDP datagram without payload or checksum, and returns its index. */
     private static int udp(PacketBatch batch, IpAddress from, int fromPort, IpAddress to, int toPort) {
         Memory memory = batch.memory();
         int transport = IpHeader.write(memory, batch.nextStart(), UdpHeader.LENGTH, TTL, IpProtocol.UDP, from, to);

@@ -14,39 +14,40 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a workload's kernel sends from {@link #HERE}, by turns: bulk, acknowledgements and small datagrams, of many lengths, IPv4 and IPv6. A
- * case that is missing here is one the compiler believes never to happen: the first such packet makes it throw the code away and begin anew.
+ * Generates the mix of packets that a workload's kernel sends from {@link #HERE}: bulk data, acknowledgments and small
+ * datagrams, of many lengths, over IPv4 and IPv6. The compiler assumes that any case missing here never occurs, so the
+ * first such packet causes a deoptimization.
  *
- * <p>Packets lie off the heap, as all packets do: code that has seen arrays too is slower.
+ * <p>The packets are off-heap, as in production, because code that has also been profiled with arrays is slower.
  */
 final class WarmUpTraffic {
-    /** One of each version: documentation's addresses (RFC 5737, RFC 3849). */
+    /** One address of each IP version, from the documentation ranges (RFC 5737, RFC 3849). */
     static final List<IpAddress> HERE = List.of(IpAddress.parse("192.0.2.1"), IpAddress.parse("2001:db8::1"));
 
     static final List<IpAddress> THERE = List.of(IpAddress.parse("192.0.2.2"), IpAddress.parse("2001:db8::2"));
 
     static final int MTU = 1450;
 
-    /** With timestamps, as nearly all have. */
+    /** The length of a TCP header with the timestamp option, which nearly all segments have. */
     private static final int TCP_HEADER = 32;
 
     private static final int NOP_NOP_TIMESTAMPS = 0x0101_080a; // RFC 7323 appendix A
     private static final int ECHOED_TIMESTAMP = TCP_HEADER - Integer.BYTES;
-    /** More than the MTU allows; the end of the options follows. */
+    /** An MSS option that exceeds what the MTU allows. The end-of-options marker follows it. */
     private static final int MSS_1460 = 0x0204_05b4;
 
     static final int SOURCE_PORT = 50_000;
     static final int DESTINATION_PORT = 5201;
-    /** So many, to this destination port and those that follow it. */
+    /** The number of flows, which use consecutive destination ports. */
     static final int FLOWS = 2;
 
     private static final int SMALL = 1000;
     private static final int ECHO = 64;
 
-    /** Super-packets of bulk from one that is irregular to the next. */
+    /** The number of bulk GSO packets from one irregular packet to the next. */
     private static final int STEADY = 11;
 
-    /** In a row, so that they are joined. */
+    /** The number of consecutive segments with unfinished checksums, which is enough for them to be coalesced. */
     private static final int UNFINISHED = 3;
 
     private static final int PORTS = SOURCE_PORT << 16 | DESTINATION_PORT;
@@ -60,13 +61,13 @@ final class WarmUpTraffic {
     private int sequence;
 
     /**
-     * @param transport where its header begins; the checksum covers all from there on
-     * @param checksumAt where a partial checksum is, or {@link #NO_CHECKSUM}
-     * @param segment bytes of payload in each segment of a super-packet; 0: an ordinary packet
+     * @param transport the offset of the transport header, from which the checksum is computed
+     * @param checksumAt the offset of a partial checksum, or {@link #NO_CHECKSUM}
+     * @param segment the payload bytes per segment of a GSO packet, or 0 for an ordinary packet
      */
     private record Template(Memory packet, int protocol, int transport, int checksumAt, int segment) {}
 
-    /** @param goals where it goes, one of each version */
+    /** @param goals the destination addresses, one of each IP version */
     WarmUpTraffic(List<IpAddress> goals) {
         int segment = MTU - Ipv4Header.LENGTH - TCP_HEADER;
         for (int payload : new int[] {
@@ -78,7 +79,7 @@ final class WarmUpTraffic {
             IpAddress from = HERE.get(version);
             IpAddress to = goals.get(version);
             int full = MTU - IpHeader.length(from) - TCP_HEADER;
-            for (int i = 0; i < 2; i++) { // the second one finds the first one's super-packet full
+            for (int i = 0; i < 2; i++) { // the second packet finds the first one's GRO packet full
                 templates.add(udp(from, to, PacketBatch.MAX_SEGMENTS * 64, 64));
             }
             templates.add(udp(from, to, 7 * 1200, 1200));
@@ -123,20 +124,20 @@ final class WarmUpTraffic {
         return new Template(packet, IpProtocol.UDP, at, at + UdpHeader.CHECKSUM, payload > segment ? segment : 0);
     }
 
-    /** A ping is the first thing that people send. */
+    /** Builds an echo request, because a ping is the first thing that users send. */
     private Template echo(IpAddress from, IpAddress to) {
         int protocol = from.isIpv4() ? IpProtocol.ICMP : IpProtocol.ICMPV6;
         Memory packet = ip(from, to, protocol, ECHO);
         int at = IpHeader.length(from);
         packet.u8(at, from.isIpv4() ? IcmpHeader.ECHO_REQUEST : IcmpHeader.V6_ECHO_REQUEST);
-        if (from.isIpv4()) { // as the answers of Linux, it may be fragmented
+        if (from.isIpv4()) { // clear the DF flag, as in Linux's echo replies
             packet.u16(Ipv4Header.FRAGMENT, 0);
             Ipv4Header.setOwn(packet, 0, packet.size(), 1, Ipv4Header.sumOfShared(packet, 0, at));
         }
         return new Template(packet, protocol, at, NO_CHECKSUM, 0);
     }
 
-    /** The same with its checksum complete, as a packet that the workload forwards. */
+    /** Returns the packet with a complete checksum, like one that the workload forwards. */
     private static Template complete(Template partial) {
         Memory packet = partial.packet;
         InternetChecksum.complete(packet, partial.transport, partial.checksumAt, packet.size());
@@ -144,8 +145,9 @@ final class WarmUpTraffic {
     }
 
     /**
-     * The same as a Linux peer on a veth sends it ({@link io.dunlin.vxlan.PeerOffloads}). One in 65,536 finished checksums looks like that too: any
-     * node sees it within a second of bulk.
+     * Returns the packet with an unfinished checksum, as a Linux peer on a veth sends it
+     * ({@link io.dunlin.vxlan.PeerOffloads}). One in 65,536 complete checksums looks the same, so every node sees this
+     * case within a second of bulk traffic.
      */
     private static Template unfinished(Template partial) {
         return new Template(partial.packet, partial.protocol, partial.transport, NO_CHECKSUM, 0);
@@ -162,7 +164,7 @@ final class WarmUpTraffic {
         return InternetChecksum.partial(InternetChecksum.pseudoHeader(packet, 0, protocol, bytes));
     }
 
-    /** Makes the next {@code count} packets all that the batch holds, or fewer if it is full before. */
+    /** Clears the batch and adds the next {@code count} packets, or as many as fit. */
     void fill(PacketBatch batch, int count) {
         batch.clear();
         for (int i = 0; i < count && !batch.isFull(); i++) {
@@ -171,7 +173,7 @@ final class WarmUpTraffic {
         }
     }
 
-    /** Fills the batch's slots before it has too many bytes. */
+    /** Fills the batch with small packets, so that it runs out of slots before it reaches its byte limit. */
     void fillWithSmall(PacketBatch batch) {
         batch.clear();
         while (!batch.isFull()) {
@@ -183,7 +185,10 @@ final class WarmUpTraffic {
         }
     }
 
-    /** Fills the batch with a stream's super-packets. Now and then one is short or of another flow, or the acknowledgement goes on. */
+    /**
+     * Fills the batch with the GSO packets of a stream. Occasionally a packet is short, belongs to another flow, or
+     * advances the acknowledgment number.
+     */
     void fillWithBulk(PacketBatch batch) {
         batch.clear();
         while (!batch.isFull()) {
@@ -203,7 +208,7 @@ final class WarmUpTraffic {
         batch.setTransport(index, template.protocol, transport);
         if (template.protocol == IpProtocol.TCP) {
             batch.memory().i32(transport + TcpHeader.SEQUENCE, sequence);
-            batch.memory().i32(transport + TcpHeader.ACKNOWLEDGMENT, turn / 3); // some go on as they were, some do not
+            batch.memory().i32(transport + TcpHeader.ACKNOWLEDGMENT, turn / 3); // changes in only some of the packets
             batch.memory().i32(transport + ECHOED_TIMESTAMP, turn / 5);
             sequence += template.packet.size() - template.transport - TCP_HEADER;
         }

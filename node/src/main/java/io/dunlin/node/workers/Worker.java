@@ -18,21 +18,22 @@ import java.util.concurrent.FutureTask;
 import java.util.function.LongSupplier;
 
 /**
- * The platform thread of the data path: a duty cycle that waits for devices and sockets, and takes a batch or two of each that is ready
- * through its path. It blocks when there is nothing to do, except in a {@link Dialogue}. What other threads want of it comes as tasks, which run between two batches:
- * when {@link #call} returns, no batch that began before is under way any more.
+ * A platform thread of the data path. Its duty cycle waits for devices and sockets, and processes a batch or two from
+ * each one that is ready. It blocks when idle, except while {@linkplain Dialogue busy polling}. Other threads submit
+ * tasks, which run between two batches. When {@link #call} returns, all batches that started earlier have therefore
+ * completed.
  */
 final class Worker implements AutoCloseable {
     private static final long WITHOUT_END = -1;
 
-    /** What is due at a time of its own, rather than when a source is ready. Worker's thread. */
+    /** Work that is triggered by a deadline rather than by a ready source. Confined to the worker's thread. */
     interface Alarm {
         boolean isSet();
 
-        /** By the worker's clock; asked only if it is set. */
+        /** Returns the deadline on the worker's clock. Called only if the alarm is set. */
         long dueNanos();
 
-        /** The time has come. */
+        /** Called when the deadline has passed. */
         void ring(long nowNanos);
     }
 
@@ -43,14 +44,14 @@ final class Worker implements AutoCloseable {
     private final Thread thread;
     private final Tasks tasks = new Tasks();
 
-    // worker's thread
+    // Confined to the worker's thread.
     private final Set<Pollable> watched = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Dialogue dialogue = new Dialogue();
     private boolean stopped;
 
     /**
-     * @param poller becomes the worker's own, and is closed with it
-     * @param nanoClock what it tells the time by; monotonic
+     * @param poller the poller, which the worker takes ownership of
+     * @param nanoClock a monotonic clock
      */
     Worker(String name, Poller poller, LongSupplier nanoClock, List<? extends Alarm> alarms, ErrorLog errors)
             throws IOException {
@@ -72,9 +73,10 @@ final class Worker implements AutoCloseable {
     }
 
     /**
-     * Lets the worker wait for a source. Where the source fails for good it is removed, and the failure recorded; the rest goes on.
+     * Registers a source. If the source fails permanently, the failure is logged and the source is removed, while the
+     * others keep running.
      *
-     * @param what the source, for the record
+     * @param what a description of the source, for the error log
      */
     void add(String what, Pollable source, Poller.Duty duty) throws IOException {
         call(() -> {
@@ -82,7 +84,7 @@ final class Worker implements AutoCloseable {
                 try {
                     return duty.run(now);
                 } catch (IOException e) {
-                    errors.record(what + " failed and is not used any more", e);
+                    errors.record(what + " failed and has been disabled", e);
                     letGoOf(source);
                     return 0;
                 }
@@ -92,7 +94,7 @@ final class Worker implements AutoCloseable {
         });
     }
 
-    /** When it returns, the worker has let go of the source. Harmless if it was removed before. */
+    /** Unregisters a source, and returns once the worker has stopped using it. Does nothing if it is not registered. */
     void remove(Pollable source) throws IOException {
         call(() -> {
             letGoOf(source);
@@ -107,10 +109,11 @@ final class Worker implements AutoCloseable {
     }
 
     /**
-     * Runs a task on the worker's thread, between two batches, and waits for it. An interrupt does not end the wait, which is short, but
-     * is kept: who gave up waiting would close a device that the worker still uses.
+     * Runs a task on the worker's thread between two batches, and waits for it. The wait is short and uninterruptible,
+     * because a caller that gave up might close a device that the worker is still using. The interrupt status is
+     * preserved.
      *
-     * @throws IOException the task's own
+     * @throws IOException if the task throws it
      * @throws IllegalStateException if the worker has stopped
      */
     <T> T call(Callable<T> task) throws IOException {
@@ -126,12 +129,12 @@ final class Worker implements AutoCloseable {
                 }
             }
         } catch (CancellationException e) {
-            throw new IllegalStateException("the node's worker has ended", e);
+            throw new IllegalStateException("the node's worker has stopped", e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof IOException cause) {
                 throw cause;
             }
-            throw new IllegalStateException("worker's task failed", e.getCause());
+            throw new IllegalStateException("a worker task failed", e.getCause());
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -139,17 +142,23 @@ final class Worker implements AutoCloseable {
         }
     }
 
-    /** An alarm may be due sooner than it was. Any thread; harmless if the worker has stopped. */
+    /**
+     * Wakes the worker, because an alarm's deadline may have moved earlier. Thread-safe; does nothing if the worker has
+     * stopped.
+     */
     void wake() {
         tasks.wake();
     }
 
-    /** Has a task run on the worker's thread, between two batches, soon; or never, if the worker has ended by then. Does not wait. */
+    /**
+     * Submits a task to run on the worker's thread between two batches, without waiting. The task is discarded if the
+     * worker stops first.
+     */
     void post(Runnable task) {
         tasks.offer(new FutureTask<>(() -> runPosted(task), true));
     }
 
-    /** Nobody waits for the task to fail. */
+    /** Runs a posted task and logs any failure, because no caller is waiting for its result. */
     private void runPosted(Runnable task) {
         try {
             task.run();
@@ -164,13 +173,14 @@ final class Worker implements AutoCloseable {
                 runReady();
             }
         } finally {
-            tasks.end(); // whatever ends the thread: nobody is to wait for it
+            tasks.end(); // however the thread exits, no caller must be left waiting
         }
     }
 
     /**
-     * One round. A batch may be lost, the node is not: whatever a packet did to us, the next may be a good one. That holds for an Error as well, most
-     * often memory that others have taken: a worker that ended would carry nothing, while gossip went on saying that the node lives.
+     * Runs one iteration of the duty cycle. A failure may lose a batch, but must not stop the worker. This also applies
+     * to an Error, usually an OutOfMemoryError caused elsewhere: a dead worker would forward nothing while gossip still
+     * reported the node as alive.
      */
     private void runReady() {
         try {
@@ -190,13 +200,13 @@ final class Worker implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // nothing depends on the yield but speed
+    @SuppressWarnings("ThreadPriorityCheck") // the yield affects only performance
     private int look() throws IOException {
-        Thread.yield(); // the workload that is to answer may be waiting for this very processor
+        Thread.yield(); // the workload that must respond may be waiting for this processor
         return poller.poll(0);
     }
 
-    /** What fails again and again must not take the others' turn. */
+    /** Fires an alarm if it is due. Failures are caught, so that a failing alarm cannot starve the other work. */
     private void ring(Alarm alarm, long now) {
         try {
             if (alarm.isSet() && now - alarm.dueNanos() >= 0) {
@@ -226,7 +236,7 @@ final class Worker implements AutoCloseable {
         return timeout;
     }
 
-    /** Ends the thread after the batch under way, and closes the poller. */
+    /** Stops the thread after the current batch, and closes the poller. */
     @Override
     public void close() {
         boolean interrupted = false;
@@ -237,7 +247,7 @@ final class Worker implements AutoCloseable {
                     try {
                         thread.join();
                     } catch (InterruptedException e) {
-                        interrupted = true; // the memory the thread uses is freed next: it must have ended
+                        interrupted = true; // keep waiting: the thread's memory is freed next
                     }
                 }
             }
@@ -249,10 +259,10 @@ final class Worker implements AutoCloseable {
         }
     }
 
-    /** What other threads want: one more source for the poller. */
+    /** The queue of tasks from other threads, which the poller treats as another source. */
     private final class Tasks implements Pollable, Poller.Duty {
         private final Queue<FutureTask<?>> queue = new ConcurrentLinkedQueue<>();
-        private boolean ended; // under this
+        private boolean ended; // guarded by this
 
         void submit(FutureTask<?> task) {
             if (!offer(task)) {
@@ -260,7 +270,7 @@ final class Worker implements AutoCloseable {
             }
         }
 
-        /** Whether it is taken. */
+        /** Enqueues a task. Returns false if the worker has stopped. */
         synchronized boolean offer(FutureTask<?> task) {
             if (!ended) {
                 queue.add(task);
@@ -275,7 +285,7 @@ final class Worker implements AutoCloseable {
             }
         }
 
-        /** Refuses tasks from now on, and gives up those that wait. */
+        /** Rejects new tasks and cancels the pending ones. */
         synchronized void end() {
             ended = true;
             for (FutureTask<?> task = queue.poll(); task != null; task = queue.poll()) {

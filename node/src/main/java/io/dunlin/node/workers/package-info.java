@@ -1,7 +1,8 @@
 /**
- * The threads that run the data path: their sockets, devices and counters, and the traffic that warms them up.
+ * The threads that run the data path, with their sockets, devices and counters, and the traffic that warms them up.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.workers;
