@@ -18,7 +18,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.lifecycle.AfterProperty;
 
-/** Packets with any addresses and ports, rewritten by the balancer or by hand. */
+/** Rewrites packets with arbitrary addresses and ports, both directly and through the balancer. */
 class AddressRewritePropertyTest {
     private final PacketBatch batch = new PacketBatch(4, 65_535);
 
@@ -140,7 +140,7 @@ class AddressRewritePropertyTest {
     void udpsZeroIsWrittenAsAllOnes(@ForAll long from, @ForAll long newTo) {
         var source = new End(address(true, from), 9);
         var destination = new End(address(true, newTo), 8080);
-        // a payload that makes the sum over the rewritten packet all ones
+        // Choose a payload that makes the sum of the rewritten packet all ones.
         byte[] goal = packet(false, source, destination, 2);
         Memory view = Memory.of(goal);
         int payload = Ipv4Header.LENGTH + UdpHeader.LENGTH;
@@ -218,7 +218,7 @@ class AddressRewritePropertyTest {
         return tcp ? TestPackets.tcp(from, to, TestPackets.ACK, 1, 2, payload) : TestPackets.udp(from, to, payload);
     }
 
-    /** Some unicast address. */
+    /** Returns a unicast address derived from the given bits. */
     private static IpAddress address(boolean ipv4, long bits) {
         return ipv4
                 ? IpAddress.ofIpv4(0x0a00_0000 | (int) bits & 0xff_ffff)

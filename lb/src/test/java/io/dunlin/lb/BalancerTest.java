@@ -29,7 +29,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BalancerTest {
-    /** Of another service, with backends that the first has too. */
+    /** The VIP of a second service, which shares backends with the first. */
     private static final End API = End.of("10.0.0.6", 80);
 
     private final Bench bench = new Bench();
@@ -228,10 +228,10 @@ class BalancerTest {
         End backend = bench.connect(CLIENT);
         close(CLIENT, backend);
         assertThat(bench.out(TestPackets.tcp(CLIENT, backend, ACK, 7000, 9000, 1)))
-                .isEqualTo(PASSED); // no SYN
-        bench.out(TestPackets.tcp(CLIENT, Bench.backendEnd(1, 22), SYN)); // another port
-        bench.out(TestPackets.tcp(CLIENT, Bench.backendEnd(2, TARGET), SYN)); // another backend
-        bench.out(TestPackets.tcp(End.of("10.0.0.101", CLIENT.port()), backend, SYN)); // another client
+                .isEqualTo(PASSED); // Not a SYN.
+        bench.out(TestPackets.tcp(CLIENT, Bench.backendEnd(1, 22), SYN)); // A different port.
+        bench.out(TestPackets.tcp(CLIENT, Bench.backendEnd(2, TARGET), SYN)); // A different backend.
+        bench.out(TestPackets.tcp(End.of("10.0.0.101", CLIENT.port()), backend, SYN)); // A different client.
         assertThat(bench.in(TestPackets.tcp(backend, CLIENT, FIN | ACK, 5000, 1001, 0)))
                 .isEqualTo(REWRITTEN);
         assertThat(bench.source()).isEqualTo(VIP);
@@ -305,7 +305,7 @@ class BalancerTest {
     void aBackendThatCallsItsOwnVipReachesItself() {
         var self = Bench.backendEnd(1, 40_000);
         assertThat(bench.out(TestPackets.tcp(self, VIP, SYN))).isEqualTo(REWRITTEN);
-        // Its own address as the source would make it answer itself past the node.
+        // With its own address as the source, the backend would reply to itself and bypass the node.
         assertThat(bench.source()).isEqualTo(new End(VIP.address(), 40_000));
         assertThat(bench.destination()).isEqualTo(Bench.backendEnd(1, TARGET));
         TestPackets.assertChecksumsRight(bench.batch, 0);
@@ -336,7 +336,7 @@ class BalancerTest {
         assertThat(bench.out(TestPackets.tcp(caller, VIP, SYN))).isEqualTo(REWRITTEN);
         assertThat(bench.source()).isEqualTo(caller);
         assertThat(bench.destination()).isEqualTo(Bench.backendEnd(2, TARGET));
-        // the answer of a backend on the same node comes out of its device
+        // The reply of a backend on the same node arrives as an outbound packet from its device.
         assertThat(bench.out(TestPackets.tcp(Bench.backendEnd(2, TARGET), caller, SYN | ACK)))
                 .isEqualTo(REWRITTEN);
         assertThat(bench.source()).isEqualTo(VIP);
@@ -347,7 +347,8 @@ class BalancerTest {
         addApi(Bench.backend(1), Bench.backend(2));
         End first = bench.connect(CLIENT);
         End second = bench.connect(CLIENT, API);
-        assertThat(second).isNotEqualTo(first); // whose turn it was, but its answers could not be told from the others
+        // The first backend was next in turn, but its replies would have been ambiguous.
+        assertThat(second).isNotEqualTo(first);
         bench.in(TestPackets.tcp(second, CLIENT, ACK));
         assertThat(bench.source()).isEqualTo(API);
     }

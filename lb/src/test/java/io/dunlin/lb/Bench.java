@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
-/** A balancer with one service of three backends, on virtual time. */
+/** A test fixture: a balancer with one service of three backends, on virtual time. */
 final class Bench {
     static final int VNI = 4096;
     static final Vni NETWORK = new Vni(VNI);
@@ -61,7 +61,7 @@ final class Bench {
         this(flows, new AtomicReference<>(ServiceTable.empty("node-01").with(edit -> edit.putService(WEB))));
     }
 
-    /** Another worker of the same node. */
+    /** Creates another worker of the same node. */
     Bench(Bench node) {
         this(node.flows, node.services);
     }
@@ -96,19 +96,19 @@ final class Bench {
         now += time.toNanos();
     }
 
-    /** A packet alone in the batch goes out. @return its verdict */
+    /** Processes a single outbound packet and returns the verdict. */
     Balancer.Verdict out(byte[] packet) {
         batch.clear();
         return balancer.outbound(batch, TestPackets.receive(batch, packet), VNI, now);
     }
 
-    /** A packet alone in the batch comes in. @return its verdict */
+    /** Processes a single inbound packet and returns the verdict. */
     Balancer.Verdict in(byte[] packet) {
         batch.clear();
         return balancer.inbound(batch, TestPackets.receive(batch, packet), VNI, now);
     }
 
-    /** The same of a packet that was announced before. */
+    /** Processes a single outbound packet after prefetching its flow. */
     Balancer.Verdict expectedOut(byte[] packet) {
         batch.clear();
         int index = TestPackets.receive(batch, packet);
@@ -116,7 +116,7 @@ final class Bench {
         return balancer.outbound(batch, index, VNI, now);
     }
 
-    /** The same of a packet that was announced before. */
+    /** Processes a single inbound packet after prefetching its flow. */
     Balancer.Verdict expectedIn(byte[] packet) {
         batch.clear();
         int index = TestPackets.receive(batch, packet);
@@ -136,7 +136,7 @@ final class Bench {
         return TestPackets.bytes(batch, 0);
     }
 
-    /** Opens a connection by its three packets. @return the backend's end */
+    /** Performs a three-way handshake and returns the backend's address and port. */
     End connect(End client) {
         return connect(client, client.address().isIpv4() ? VIP : VIP6);
     }
@@ -151,7 +151,9 @@ final class Bench {
         return backend;
     }
 
-    /** Goes round the table until there is nothing left to do. @return RSTs sent, of which the last slice's are in the batch */
+    /**
+     * Sweeps the table until nothing is due, and returns the number of RSTs. The batch holds those of the last slice.
+     */
     int sweepAll() {
         int resets = 0;
         do {

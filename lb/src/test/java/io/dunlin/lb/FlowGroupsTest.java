@@ -20,7 +20,8 @@ class FlowGroupsTest {
         for (int n = 0; n < 1500; n++) {
             strays += groups.isStray(groups.take(random.nextLong())) ? 1 : 0;
         }
-        assertThat(strays).isLessThan(20); // where the thousand lie in a row, a quarter of the groups is full of them
+        // If the thousand flows were stored contiguously, they would fill a quarter of the groups.
+        assertThat(strays).isLessThan(20);
     }
 
     @Test

@@ -15,10 +15,13 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.jspecify.annotations.Nullable;
 
-/** Connections of a few clients in any order of packets and pauses, against an account of what each side has said, on virtual time. */
+/**
+ * Checks flow expiry against a model, for arbitrary sequences of packets and pauses from a few clients, on virtual
+ * time.
+ */
 class FlowLifePropertyTest {
     private static final FlowTimeouts TIMES = FlowTimeouts.DEFAULT;
-    /** Ticks are a little longer than a millisecond: so near a timeout nobody can tell. */
+    /** The tolerance around a timeout, because a tick is slightly longer than a millisecond. */
     private static final Duration BLUR = Duration.ofMillis(3);
 
     enum Say {
@@ -26,7 +29,7 @@ class FlowLifePropertyTest {
         ACK(TestPackets.ACK),
         FIN(TestPackets.FIN | TestPackets.ACK),
         RST(TestPackets.RST | TestPackets.ACK),
-        /** Not the number that is due, but near: the connection may have ended. */
+        /** A RST whose sequence number is in the window but not exact, so the connection may have been aborted. */
         NEARLY_RST(TestPackets.RST | TestPackets.ACK),
         STRAY_RST(TestPackets.RST | TestPackets.ACK),
         SYN_ACK(TestPackets.SYN | TestPackets.ACK);
@@ -40,9 +43,9 @@ class FlowLifePropertyTest {
 
     record Step(boolean byClient, Say say, int client, Duration pause, boolean sweeps) {}
 
-    /** What both sides have said so far. */
+    /** The model of one connection, which tracks what each side has sent. */
     private static final class Account {
-        /** After a SYN, before anything else. */
+        /** The first sequence number after the SYN. */
         static final int CLIENT_FIRST = 1000;
 
         static final int BACKEND_FIRST = 5000;
@@ -77,7 +80,7 @@ class FlowLifePropertyTest {
             return isReset || clientFinished && backendFinished;
         }
 
-        /** The packet's sequence number. */
+        /** Returns the sequence number for a segment. */
         int sequence(boolean byClient, Say say) {
             return switch (say) {
                 case SYN -> CLIENT_FIRST - 1;
@@ -89,7 +92,7 @@ class FlowLifePropertyTest {
             };
         }
 
-        /** The packet's acknowledgment, which is what counts of a RST that refuses a SYN. */
+        /** Returns the acknowledgment number for a segment, which is what validates a RST that refuses a SYN. */
         int acknowledgment(boolean byClient, Say say) {
             int due = byClient ? backendNext : clientNext;
             return say == Say.STRAY_RST ? 0x6000_0000 : say == Say.NEARLY_RST ? due + 9 : due;
@@ -149,7 +152,7 @@ class FlowLifePropertyTest {
                 long alive = accounts.values().stream()
                         .filter(one -> !isExpired(one, bench.now))
                         .count();
-                // some that have expired since the last round may still be there
+                // Flows that expired since the last sweep may still be in the table.
                 assertThat((long) bench.flows.size()).isGreaterThanOrEqualTo(alive);
             }
         }
@@ -190,7 +193,10 @@ class FlowLifePropertyTest {
                 0);
     }
 
-    /** A backend's packet keeps a flow that has expired, if nobody has come by to end it: so only living ones are asked about. */
+    /**
+     * Sends a backend's packet, but only for a live flow, because it would revive an expired flow that has not been
+     * swept yet.
+     */
     private static void backend(Bench bench, Step step, End client, Account account) {
         if (!isExpired(account, bench.now)) {
             assertThat(bench.in(packet(account.backend, client, account, step))).isEqualTo(Balancer.Verdict.REWRITTEN);

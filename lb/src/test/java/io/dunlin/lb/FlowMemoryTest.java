@@ -14,10 +14,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A flow table that is to grow where there is no memory. */
+/** Tests a flow table that needs to grow when memory is exhausted. */
 @Timeout(120)
 class FlowMemoryTest {
-    /** What each of the 64 parts begins with. */
+    /** The initial allocation of each of the 64 shards, in bytes. */
     private static final int FIRST_BYTES = 64 * FlowRecord.BYTES;
 
     private static final int ROOM = 64 * 52;
@@ -48,7 +48,7 @@ class FlowMemoryTest {
     @Test
     void goesOnWithTheRoomItHas() {
         connect(1, 10_000);
-        assertThat(refusals).isEqualTo(1); // the other parts did not ask
+        assertThat(refusals).isEqualTo(1); // The other shards did not try to allocate.
         assertThat(bench.flows.memoryRefused()).isEqualTo(1);
         assertThat(bench.flows.size()).isBetween(ROOM * 9 / 10, ROOM);
         assertThat(bench.flows.evictedSettled()).isPositive();
@@ -67,19 +67,18 @@ class FlowMemoryTest {
         long evicted = bench.flows.evictedSettled() + bench.flows.evictedOpening();
         connect(11_001, 16_000);
         assertThat(bench.flows.evictedSettled() + bench.flows.evictedOpening() - evicted)
-                .isLessThan(64); // a part that is full evicts before it grows
+                .isLessThan(64); // A full shard evicts before it grows.
         assertThat(bench.flows.size()).isGreaterThan(before + 4900);
         assertThat(refusals).isEqualTo(1);
         for (int n = 11_001; n <= 16_000; n++) {
             bench.out(TestPackets.tcp(client(n), Bench.VIP, TestPackets.ACK, 1000, 5000, 1));
-            assertThat(bench.source()).isEqualTo(client(n)); // not answered by the node itself
+            assertThat(bench.source()).isEqualTo(client(n)); // The packet was translated, not reset by the node.
         }
     }
 
     @Test
     void refusesTheConnectionItHasNoHeapToFindBy() {
-        // Ports of one VIP from one port of a client: all have one group, and what does not fit there has to be
-        // indexed.
+        // All flows from one client port hash to one group, so the overflow must be indexed as strays.
         bench.services.setRelease(ServiceTable.empty("node-01").with(edit -> edit.putService(Bench.WITH_ALL_PORTS)));
         isHeapScarce = true;
         int carried = 0;
@@ -92,7 +91,7 @@ class FlowMemoryTest {
         assertThat(bench.flows.memoryRefused()).isEqualTo(1);
         assertThat(bench.flows.size()).isEqualTo(carried);
         assertThat(counted()).isEqualTo(carried);
-        for (int port = 1; port <= carried; port++) { // those it has are found
+        for (int port = 1; port <= carried; port++) { // The accepted flows can still be found.
             var end = new End(Bench.VIP.address(), port);
             bench.out(TestPackets.tcp(client(7), end, TestPackets.ACK, 1000, 5000, 1));
             assertThat(bench.source()).isEqualTo(client(7));
@@ -112,7 +111,10 @@ class FlowMemoryTest {
         return counted;
     }
 
-    /** 64 parts, each of a 64th of a million and six standard deviations, and a sixteenth of that. */
+    /**
+     * The capacity of a full table: 64 shards, each with a 64th of a million plus six standard deviations, plus a
+     * sixteenth of that.
+     */
     private static final int FULL = 64 * 18_224;
 
     @Test
@@ -126,7 +128,7 @@ class FlowMemoryTest {
                 .matches("[5-9]\\d{5} flows, refused 1 times");
     }
 
-    /** What {@link FullTable} prints beside four workers' batches, in a JVM with these flags. */
+    /** Returns the output of {@link FullTable}, run with four workers' batches in a JVM with the given flags. */
     private static String full(List<String> flags) throws IOException, InterruptedException {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -16,12 +16,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Many flows, many SYNs, many services. {@code mvn -Plong verify} has the flood ten times as long. */
+/**
+ * Tests large numbers of flows, SYNs and services. With {@code mvn -Plong verify}, the SYN flood is ten times as long.
+ */
 @Timeout(300)
 class FlowScaleTest {
     private static final int HELD = 100_000;
     private static final int FLOOD = Boolean.getBoolean("dunlin.long") ? 10_000_000 : 1_000_000;
-    /** SYNs of the flood between two packets of a connection. */
+    /** The number of flood SYNs between two packets of a real connection. */
     private static final int BETWEEN = 100;
 
     @Test
@@ -40,7 +42,7 @@ class FlowScaleTest {
 
     @Test
     void aFloodOfSynsEndsNoConnection() {
-        int settled = 1 << 14; // a full table
+        int settled = 1 << 14; // Enough to fill the table.
         var bench = new Bench(settled);
         End[] backends = connect(bench, settled);
         int before = bench.flows.settled();
@@ -65,11 +67,11 @@ class FlowScaleTest {
         assertThat(bench.flows.evictedOpening()).isGreaterThan(FLOOD - 2 * settled);
         assertThat(bench.flows.size()).isLessThanOrEqualTo(3 * settled / 2);
         assertHeld(bench, backends);
-        // and a connection that is opened meanwhile comes about
+        // A new connection still succeeds.
         assertThat(bench.connect(new End(IpAddress.parse("10.0.0.99"), 9))).isNotNull();
     }
 
-    /** The same packet from other clients, without a checksum that anybody here would look at. */
+    /** Sends the same SYN from another client. Its checksum is not updated, because nothing here checks it. */
     private static void flood(Bench bench, byte[] syn, int n) {
         bench.batch.clear();
         bench.batch.memory().put(bench.batch.nextStart(), syn);
@@ -107,7 +109,7 @@ class FlowScaleTest {
         assertThat(kept).isEqualTo(backends.length);
     }
 
-    /** The same packets by the batch, each announced before the first is balanced. */
+    /** Checks the same flows in batches, prefetching each batch before it is processed. */
     private static void assertHeldInBatches(Bench bench, End[] backends) {
         int kept = 0;
         int batched = bench.batch.slots();

@@ -20,11 +20,11 @@ import net.jqwik.api.Tuple;
 import net.jqwik.api.arbitraries.ListArbitrary;
 
 /**
- * A shard against lists: who is there, who is found, and who has to go. One has room for a dozen flows; one grows, and its flows are of three
- * clients, so that most find their group full.
+ * Checks a shard's contents, lookups and evictions against a model based on lists. One shard has capacity for a dozen
+ * flows. Another grows, and has only three clients, so that most of its flows overflow their group.
  */
 class FlowShardPropertyTest {
-    /** Of the larger one, as many as its first groups have no room for. */
+    /** The capacity of the larger shard, which exceeds that of its initial groups. */
     private static final int LARGE = 60;
 
     private static final Member MEMBER = Member.create(7, 3, Backend.of("b", "n", IpAddress.parse("10.0.0.11")));
@@ -38,11 +38,11 @@ class FlowShardPropertyTest {
 
     record Step(Act act, int flow) {}
 
-    /** What the shard should be, by flow. */
+    /** The expected state of each flow in the shard. */
     private static final class Model {
         final LinkedHashSet<Integer> opening = new LinkedHashSet<>();
         final HashSet<Integer> settled = new HashSet<>();
-        final HashSet<Integer> closed = new HashSet<>(); // of those that have settled
+        final HashSet<Integer> closed = new HashSet<>(); // A subset of the settled flows.
 
         boolean has(int client) {
             return opening.contains(client) || settled.contains(client);
@@ -71,7 +71,10 @@ class FlowShardPropertyTest {
         assertHeld(steps, 2 * LARGE);
     }
 
-    /** One that is asked to hold as many, and is refused the memory for more than its first places: 64, of which 48 are for what settles. */
+    /**
+     * The shard has the same configured capacity, but cannot grow beyond its initial 64 slots, of which 48 are for
+     * settled flows.
+     */
     @Property(tries = 200)
     void holdsWhatItHasRoomForWhereItCannotGrow(@ForAll("manySteps") List<Step> steps) {
         clients = 3;
@@ -164,7 +167,7 @@ class FlowShardPropertyTest {
             int evicted = flowOf(shard, victim);
             assertThat(model.settled).contains(evicted);
             if (!model.closed.isEmpty() && maxSettled < 32) {
-                assertThat(model.closed).contains(evicted); // the sample is all of so small a shard
+                assertThat(model.closed).contains(evicted); // The shard is so small that the sample covers all of it.
             }
             shard.remove(victim);
             forget(model, evicted);
@@ -193,7 +196,7 @@ class FlowShardPropertyTest {
         return key.set(4096, IpProtocol.TCP, 0, IpAddress.IPV4_PREFIX | 0x0a00_0064, flow % clients);
     }
 
-    /** So that a client's flows differ for it and for the backend. */
+    /** Gives each flow of a client its own VIP port, just as each has its own backend port. */
     private static int vipPort(int flow) {
         return flow;
     }
@@ -224,7 +227,7 @@ class FlowShardPropertyTest {
                 .list();
     }
 
-    /** An index that grows and shrinks, with hashes that collide, against a list. */
+    /** Checks an index that grows and shrinks, with colliding hashes, against a list. */
     @Property
     void theIndexFindsAllOfAHashAndNoOther(@ForAll("entries") List<Integer> hashes) {
         var index = new FlowIndex(new FlowMemory(Memory::allocate, long[]::new));

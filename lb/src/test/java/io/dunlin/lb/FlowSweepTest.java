@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How flows end without their peers: by time, by a backend that fails, leaves or drains. */
+/** Tests how the node removes flows: after a timeout, or when a backend fails, is removed or drains. */
 @Timeout(60)
 class FlowSweepTest {
     private final Bench bench = new Bench();
@@ -141,7 +141,7 @@ class FlowSweepTest {
         bench.out(TestPackets.tcp(new End(CLIENT.address(), 1), VIP, SYN)); // 30 s
         var half = new End(CLIENT.address(), 2);
         bench.connect(half);
-        bench.out(TestPackets.tcp(half, VIP, FIN | ACK, 1000, 5000, 0)); // 2 h 5 min, as an open one
+        bench.out(TestPackets.tcp(half, VIP, FIN | ACK, 1000, 5000, 0)); // 2 h 5 min, like an established connection
         var reset = new End(CLIENT.address(), 3);
         bench.connect(reset);
         bench.out(TestPackets.tcp(reset, VIP, RST, 1000, 0, 0)); // 10 s
@@ -160,7 +160,7 @@ class FlowSweepTest {
 
     private void assertSizeAfter(Duration time, int size) {
         bench.pass(time);
-        bench.change(web -> web); // a round at once
+        bench.change(web -> web); // Triggers an immediate sweep.
         bench.sweepAll();
         assertThat(bench.flows.size()).isEqualTo(size);
     }
@@ -198,7 +198,10 @@ class FlowSweepTest {
         assertThat(bench.flows.size()).isEqualTo(333);
     }
 
-    /** Flows of one client's port fill a group and then lie all over their part; where a round stops among them, one of many ports shows. */
+    /**
+     * The flows of one client port fill a group and then spread over the shard. Many ports are tried, so that some
+     * sweep pauses in the middle of them.
+     */
     @Test
     void missesNoFlowOfAPartThatGrowsWhileItIsLookedAt() {
         for (int port = 1; port <= 40; port++) {
@@ -213,7 +216,7 @@ class FlowSweepTest {
             while (node.batch.count() == 0) {
                 node.sweep.run(node.batch, node.now);
             }
-            assertThat(node.batch.slotsUsed()).isEqualTo(node.batch.slots()); // it stopped on its way
+            assertThat(node.batch.slotsUsed()).isEqualTo(node.batch.slots()); // The sweep paused partway.
             connect(node, client, 46, 90);
             while (node.sweep.dueNanos(node.now) <= node.now) {
                 node.batch.clear();

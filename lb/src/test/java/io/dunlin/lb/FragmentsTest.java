@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** Datagrams of 1,008 bytes in two fragments, of 808 and of 200. */
+/** Tests the translation of 1,008-byte datagrams that are split into fragments of 808 and 200 bytes. */
 class FragmentsTest {
     private static final End DNS = new End(VIP.address(), 53);
     private static final End DNS6 = new End(VIP6.address(), 53);
@@ -103,7 +103,7 @@ class FragmentsTest {
                 .isEqualTo(transport(TestPackets.udp(DNS, CLIENT, 1000), Ipv4Header.LENGTH));
     }
 
-    /** What the first one has left behind it in the batch, balanced as the path does. */
+    /** Balances and returns the held fragment that the first fragment released into the batch. */
     private byte[] released(Balancer.Verdict expected) {
         assertThat(bench.batch.count()).isEqualTo(2);
         IpCheck.check(bench.batch, 1);
@@ -145,7 +145,10 @@ class FragmentsTest {
         assertThat(bench.bytes()).isEqualTo(foreign);
     }
 
-    /** As a backend that is asked directly answers: nobody knows of its later fragments what they are before the first has come. */
+    /**
+     * This is the reply of a backend that was contacted directly. Its later fragments cannot be classified until the
+     * first one arrives.
+     */
     @Test
     void whatElseABackendSendsStaysAsItIs() {
         bench.out(TestPackets.udp(CLIENT, DNS, 30));

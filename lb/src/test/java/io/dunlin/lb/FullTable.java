@@ -8,9 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** A program that fills a table of the default size, beside as many batches as a node has. Prints the flows it holds, and how often it was refused memory. */
+/**
+ * A program that allocates a node's batches and fills a flow table of the default size. It prints the number of flows
+ * and of failed allocations.
+ */
 final class FullTable {
-    private static final int SYNS = 3 << 19; // each part gets more than it holds
+    private static final int SYNS = 3 << 19; // Enough to overflow every shard.
 
     private static int refusals;
 

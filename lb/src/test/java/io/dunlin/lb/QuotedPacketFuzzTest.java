@@ -11,7 +11,10 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.UdpHeader;
 import java.util.Arrays;
 
-/** Any bytes as what an ICMP error quotes, and as a whole packet, both ways: rewritten, passed or dropped, and never made right or wrong. */
+/**
+ * Fuzzes ICMP quotes and whole packets in both directions. Each is rewritten, passed or dropped, and the validity of
+ * its checksum never changes.
+ */
 class QuotedPacketFuzzTest {
     private static final int MOST = 1400;
 
@@ -73,7 +76,7 @@ class QuotedPacketFuzzTest {
         }
         int protocol = batch.protocol(index);
         if (protocol == IpProtocol.UDP && UdpHeader.checksum(batch.memory(), transport) == 0) {
-            return false; // there is none
+            return false; // The datagram has no checksum.
         }
         int bytes = batch.start(index) + batch.length(index) - transport;
         long pseudo = protocol == IpProtocol.ICMP

@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** ICMP errors about packets of flows that were rewritten: path MTU discovery works through a VIP. */
+/** Tests ICMP errors that quote translated packets, which path MTU discovery through a VIP depends on. */
 class QuotedPacketsTest {
     private final Bench bench = new Bench();
 
@@ -32,7 +32,7 @@ class QuotedPacketsTest {
             byte[] asSent = TestPackets.tcp(client, vip, ACK, 1000, 5000, 1400);
             byte[] asRewritten = TestPackets.tcp(client, backend, ACK, 1000, 5000, 1400);
 
-            // in full, and of as little as is allowed
+            // Test both a long quote and the shortest one allowed.
             for (int quoted : new int[] {500, (client.equals(CLIENT) ? 20 : 40) + 8}) {
                 assertThat(bench.in(TestPackets.tooBig(
                                 backend.address(), client.address(), Arrays.copyOf(asRewritten, quoted), 1300)))
@@ -95,14 +95,14 @@ class QuotedPacketsTest {
         bench.out(TestPackets.tcp(self, VIP, SYN, 1, 0, 0));
         var seen = new End(VIP.address(), 40_000);
         End target = Bench.backendEnd(1, TARGET);
-        // about what it got as the backend
+        // An error about a packet that it received as the backend.
         byte[] got = TestPackets.tcp(seen, target, ACK, 1, 2, 50);
         assertThat(bench.out(TestPackets.tooBig(target.address(), VIP.address(), got, 1300)))
                 .isEqualTo(REWRITTEN);
         assertThat(bench.bytes())
                 .isEqualTo(TestPackets.tooBig(
                         VIP.address(), self.address(), TestPackets.tcp(self, VIP, ACK, 1, 2, 50), 1300));
-        // about what it got as the client
+        // An error about a packet that it received as the client.
         byte[] answer = TestPackets.tcp(VIP, self, ACK, 1, 2, 50);
         assertThat(bench.out(TestPackets.tooBig(self.address(), VIP.address(), answer, 1300)))
                 .isEqualTo(REWRITTEN);

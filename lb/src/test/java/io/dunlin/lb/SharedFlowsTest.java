@@ -14,11 +14,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Workers that share a flow table, while another thread changes the services and one goes round the flows. */
+/** Tests workers that share a flow table, while one thread changes the services and another sweeps the flows. */
 @Timeout(120)
 class SharedFlowsTest {
     private static final int WORKERS = 3;
-    private static final int FLOWS = 10_000; // so many that packets that are announced are fetched
+    private static final int FLOWS = 10_000; // Enough flows to enable prefetching.
 
     @Test
     void whatOneWorkerOpensAnotherAnswersWhateverChangesMeanwhile() throws Exception {
@@ -53,7 +53,7 @@ class SharedFlowsTest {
         assertThat(counted).isEqualTo(WORKERS * FLOWS);
     }
 
-    /** Flows that go out by one worker, and whose answers come in by another. */
+    /** Opens flows on one worker and processes their replies on another. */
     private static int open(Bench node, int number) {
         var out = new Bench(node);
         var in = new Bench(node);

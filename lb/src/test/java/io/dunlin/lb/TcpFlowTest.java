@@ -14,7 +14,7 @@ import io.dunlin.lb.TestPackets.End;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Connections whose client has sent up to 1000, and whose backend up to 5000. */
+/** Tests connections whose next sequence numbers are 1000 for the client and 5000 for the backend. */
 class TcpFlowTest {
     private static final Duration PAST_CLOSED = FlowTimeouts.DEFAULT.closed().plusSeconds(1);
 
@@ -57,7 +57,7 @@ class TcpFlowTest {
         assertIsForgottenSoon();
     }
 
-    /** RFC 5961: the other side asks back, and a connection that lives says so. */
+    /** The peer responds with a challenge ACK (RFC 5961), which shows that the connection is alive. */
     @Test
     void aChallengeBringsBackWhatAResetNearbyHasPutInDoubt() {
         bench.out(TestPackets.tcp(CLIENT, VIP, RST, 1500, 0, 0));
@@ -67,7 +67,7 @@ class TcpFlowTest {
         assertLives(1000);
     }
 
-    /** The backend has not had all that the client sent, and has ended all the same. */
+    /** The backend has not received everything that the client sent, but has aborted the connection. */
     @Test
     void aResetNearbyThatNobodyContradictsEndsTheConnection() {
         bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1000, 5000, 100));
@@ -82,7 +82,7 @@ class TcpFlowTest {
         End refusing = bench.destination();
         bench.in(TestPackets.tcp(refusing, other, RST | ACK, 0, 1000, 0));
         bench.out(TestPackets.tcp(other, VIP, SYN, 999, 0, 0));
-        assertThat(bench.destination()).isNotEqualTo(refusing); // the next attempt is another connection
+        assertThat(bench.destination()).isNotEqualTo(refusing); // The next attempt is a new connection.
     }
 
     @Test
@@ -95,7 +95,7 @@ class TcpFlowTest {
         assertThat(bench.source()).isEqualTo(VIP);
     }
 
-    /** The backend never finished, or its FIN was lost, and the client's port is used again. */
+    /** The backend never sent its FIN, or the FIN was lost, and the client reuses its port. */
     @Test
     void aConnectionInThePlaceOfAHalfClosedOneIsAWholeOne() {
         bench.out(TestPackets.tcp(CLIENT, VIP, FIN | ACK, 1000, 5000, 0));
@@ -104,13 +104,13 @@ class TcpFlowTest {
         bench.in(TestPackets.tcp(backend, CLIENT, SYN | ACK, 0x3fff_ffff, later, 0));
         bench.out(TestPackets.tcp(CLIENT, VIP, ACK, later, 0x4000_0000, 0));
         bench.in(TestPackets.tcp(backend, CLIENT, FIN | ACK, 0x4000_0000, later, 0));
-        bench.pass(PAST_CLOSED); // one side has finished, and not both
+        bench.pass(PAST_CLOSED); // Only one side of the new connection has closed.
         assertLives(later);
         bench.in(TestPackets.tcp(backend, CLIENT, RST, 0x4000_0001, 0, 0));
         assertIsForgottenSoon();
     }
 
-    /** RFC 5508, and {@code ping -i 40}. */
+    /** Required by RFC 5508, and by {@code ping -i 40}. */
     @Test
     void pingsAMinuteApartReachOneBackend() {
         var asked = new End(VIP.address(), 0);

@@ -14,7 +14,7 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
 
-/** IP packets as workloads send them, with right checksums, and what one can see of them. */
+/** Builds IP packets with valid checksums, as workloads send them, and inspects their fields. */
 final class TestPackets {
     static final int SYN = TcpHeader.FLAG_SYN;
     static final int ACK = TcpHeader.FLAG_ACK;
@@ -23,7 +23,7 @@ final class TestPackets {
 
     private TestPackets() {}
 
-    /** An address and a port, or a ping's identifier. */
+    /** An address with a port or an ICMP echo identifier. */
     record End(IpAddress address, int port) {
         static End of(String address, int port) {
             return new End(IpAddress.parse(address), port);
@@ -59,7 +59,7 @@ final class TestPackets {
         return packet(from, to, ipv4 ? IpProtocol.ICMP : IpProtocol.ICMPV6, body, IcmpHeader.CHECKSUM);
     }
 
-    /** "Fragmentation needed" or "packet too big". */
+    /** Returns a "fragmentation needed" or "packet too big" error. */
     static byte[] tooBig(IpAddress from, IpAddress to, byte[] quoted, int mtu) {
         return icmpError(
                 from,
@@ -103,7 +103,7 @@ final class TestPackets {
         return packet;
     }
 
-    /** Puts a packet into a batch as a device does, and checks it as the path does. */
+    /** Adds a packet to a batch as a device does, and validates it as the data path does. */
     static int receive(PacketBatch batch, byte[] packet) {
         batch.memory().put(batch.nextStart(), packet);
         int index = batch.append(packet.length);
@@ -133,7 +133,7 @@ final class TestPackets {
         return ends;
     }
 
-    /** Computes all checksums of a whole packet anew, and compares. */
+    /** Recomputes all checksums of an unfragmented packet and asserts that they match. */
     static void assertChecksumsRight(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);

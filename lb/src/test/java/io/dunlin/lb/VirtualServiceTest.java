@@ -60,7 +60,7 @@ class VirtualServiceTest {
         return IpAddress.ofIpv4(0x0a00_0000 + n);
     }
 
-    /** Of each four backends the first is healthy. */
+    /** Returns a service in which every fourth backend, starting with the first, is healthy. */
     private static Service service(String name, int n) {
         var backends = new ArrayList<Backend>();
         for (int i = 0; i < BACKENDS; i++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Many connections share a small budget, on virtual time. The near host has the budget under test. */
+/** Simulates many connections that share a small budget, on virtual time. The near host has the budget under test. */
 class BufferBudgetSimulationTest {
     private static final int LIMIT = 4 << 20;
     private static final long ALL = Long.MAX_VALUE;
@@ -50,7 +50,7 @@ class BufferBudgetSimulationTest {
             return new Pair(new Talker(path.left, dialed, buffer), new Talker(path.right, accepted.getFirst(), buffer));
         }
 
-        /** Returns the virtual nanoseconds that it took. */
+        /** Runs the simulation until the condition holds, and returns the elapsed virtual nanoseconds. */
         long until(BooleanSupplier condition) {
             long began = path.time.now();
             while (!condition.getAsBoolean()) {
@@ -100,10 +100,10 @@ class BufferBudgetSimulationTest {
         var lab = new Lab();
         long alone = lab.download();
         var stalled = new ArrayList<Pair>();
-        for (int i = 0; i < 400; i++) { // unchecked, they would hold 50 MB
+        for (int i = 0; i < 400; i++) { // Without a budget, they would hold 50 MB.
             stalled.add(lab.stalledDownload());
         }
-        lab.pass(Duration.ofMinutes(20)); // longer than any timeout
+        lab.pass(Duration.ofMinutes(20)); // Longer than any timeout.
 
         assertThat(lab.budget.isUnderPressure()).isTrue();
         assertThat(lab.budget.stalledConnections()).isEqualTo(400);

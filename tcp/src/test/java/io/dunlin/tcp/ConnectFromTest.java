@@ -7,7 +7,7 @@ import io.dunlin.vxlan.wire.TcpHeader;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A host that speaks for somebody else. */
+/** Tests connections that a host opens from a proxied client's address. */
 class ConnectFromTest {
     private static final IpAddress CLIENT = IpAddress.parse("203.0.113.10");
     private static final IpAddress PEER = IpAddress.parse("10.0.0.2");

@@ -13,7 +13,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** One rule of an RFC each, with the other side written by hand. */
+/** Each test checks one rule of an RFC against a scripted peer. */
 class ConnectionRulesTest {
     private static final int FIRST = Script.PEER_FIRST + 1;
 
@@ -45,7 +45,7 @@ class ConnectionRulesTest {
         assertThat(connection.state()).isEqualTo(TcpState.ESTABLISHED);
     }
 
-    /** The other side remembers the last connection for a while, and takes a new one from the same port only then. */
+    /** A peer in TIME-WAIT accepts a new connection from the same port only if its numbers are higher. */
     @Test
     void rfc6191TheNextConnectionFromTheSamePortHasLaterNumbers() {
         Segment first = dialAndLeave();
@@ -123,7 +123,7 @@ class ConnectionRulesTest {
     @Test
     void rfc9293Section36EachSideEndsForItself() {
         TcpConnection connection = script.establish(1000);
-        script.take(FLAG_FIN | FLAG_ACK, FIRST, 0, 1000, 0); // an acknowledgment that is too old
+        script.take(FLAG_FIN | FLAG_ACK, FIRST, 0, 1000, 0); // The acknowledgment number is too old.
         assertThat(connection.state()).isEqualTo(TcpState.ESTABLISHED);
         script.next();
         connection.end();
@@ -243,7 +243,7 @@ class ConnectionRulesTest {
         int first = ack(connection);
         int longest = script.next().dataLength;
         int seconds = 0;
-        while (longest > 1024) { // longer ones are lost without a word
+        while (longest > 1024) { // Longer segments are dropped silently.
             assertThat(seconds++).isLessThan(10);
             script.pass(1000);
             while (script.waiting() > 0) {
@@ -267,7 +267,10 @@ class ConnectionRulesTest {
         assertThat(connection.available()).isEqualTo(10);
     }
 
-    /** Linux takes room back when its memory is short, and ignores whole segments from beyond it: the acknowledgments in them too. */
+    /**
+     * Linux shrinks its window under memory pressure, and ignores segments beyond the window entirely, including their
+     * acknowledgments.
+     */
     @Test
     void rfc9293Section386AcknowledgmentsStayInAWindowThatHasShrunk() {
         TcpConnection connection = script.establish(8000);

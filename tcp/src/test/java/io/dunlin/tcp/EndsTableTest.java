@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The table holds what a map would, whatever comes and goes. */
+/** Checks the table against a map under random insertions and removals. */
 class EndsTableTest {
     private static final int STEPS = 20_000;
     private static final int PORTS = 40;

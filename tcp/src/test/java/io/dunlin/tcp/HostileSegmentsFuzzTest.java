@@ -12,7 +12,10 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Another side that knows the connection's numbers, and sends what it likes: nothing breaks, and it gets no more than it asks for. */
+/**
+ * Fuzzes a peer that knows the connection's sequence numbers and sends arbitrary segments. Nothing may fail, and the
+ * number of replies is bounded.
+ */
 class HostileSegmentsFuzzTest {
     private static final IpAddress HOST = IpAddress.parse("10.0.0.1");
     private static final IpAddress PEER = IpAddress.parse("10.0.0.2");
@@ -22,7 +25,7 @@ class HostileSegmentsFuzzTest {
     private static final int STEP = 10;
     private static final int MOST_OPTIONS = 40;
 
-    /** What one segment may set free: the window that it opens, in the smallest segments. */
+    /** The maximum number of replies to one segment: the window that it opens, filled with the smallest segments. */
     private static final int MOST_ANSWERS = 2 + (1 << 16) / 40;
 
     @FuzzTest
@@ -57,7 +60,10 @@ class HostileSegmentsFuzzTest {
         assertThat(tcp.due()).isEqualTo(Long.MAX_VALUE);
     }
 
-    /** Reads bytes as steps: flags, port, numbers beside the right ones, window, length, options, and how much time passes. */
+    /**
+     * Interprets bytes as steps, each with flags, a port, sequence number offsets, a window, a length, options and a
+     * delay.
+     */
     private static final class Attack {
         private final byte[] data;
         private final TcpStack tcp;
@@ -68,7 +74,7 @@ class HostileSegmentsFuzzTest {
         private boolean isResetAnswered;
         private long now;
 
-        /** What the host said last to each port: where its numbers are. */
+        /** The sequence numbers of the host's last segment to each port. */
         private final int[] next = new int[1 + PEER_PORTS];
 
         private final int[] awaited = new int[1 + PEER_PORTS];
@@ -147,7 +153,7 @@ class HostileSegmentsFuzzTest {
             assertThat(dialled.read(read, 0, read.length)).isBetween(-1, read.length);
         }
 
-        /** Whatever was said, all ends some day. */
+        /** Checks that all timers eventually stop, whatever was received. */
         private void settle() {
             tcp.closeAll();
             for (int i = 0; tcp.due() != Long.MAX_VALUE; i++) {

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What a connection takes of the heap while it says nothing. */
+/** Measures the heap used by an idle connection. */
 class IdleConnectionTest {
     private static final int CONNECTIONS = 5_000;
     private static final int MOST_BYTES = ConnectionMemory.OBJECTS;

@@ -16,7 +16,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** A host under test, and the hand that writes the other side's segments. */
+/** A host under test, with a scripted peer whose segments the test writes. */
 final class Script {
     static final int PORT = 80;
     static final int PEER_PORT = 5000;
@@ -31,15 +31,15 @@ final class Script {
     private final SegmentWriter peer;
     private long now;
 
-    /** What the peer knows of timestamps; 0: it has none. */
+    /** The peer's timestamp value, or 0 if it does not use timestamps. */
     int timestamp;
 
-    /** What the peer says of segments that arrived behind a gap (RFC 2018); the same twice: nothing. */
+    /** The edges of the peer's SACK block (RFC 2018). Equal edges mean that it sends none. */
     int arrivedLeft;
 
     int arrivedRight;
 
-    /** What routers have made of its segments, as in {@link Ecn}. */
+    /** The ECN field of the peer's packets; see {@link Ecn}. */
     int ecn = Ecn.NOT_ECT;
 
     /** Whether the peer offers window scaling. Its own windows are not shifted. */
@@ -54,7 +54,8 @@ final class Script {
             var segment = new Segment();
             assertThat(segment.read(Memory.of(packet.toArray(0, bytes)), 20, bytes - 20))
                     .isTrue();
-            segment.isMarked = Ecn.of(packet, 0) == Ecn.ECT_0; // of what is sent: whether it may be marked
+            // For outgoing segments, this records whether they are ECN-capable.
+            segment.isMarked = Ecn.of(packet, 0) == Ecn.ECT_0;
             sent.add(segment);
         });
         tcp = new TcpStack(List.of(HOST), 1500, new Random(1), outlet, budget);
@@ -62,7 +63,7 @@ final class Script {
                 new SingleOutlet((packet, bytes) -> tcp.take(Memory.of(packet.toArray(0, bytes)), bytes, now)));
     }
 
-    /** Has the peer send a segment. */
+    /** Sends a segment from the peer to the host. */
     Script take(int flags, int sequence, int acknowledgment, int window, int bytes) {
         return take(BACK, flags, sequence, acknowledgment, window, bytes);
     }
@@ -93,7 +94,9 @@ final class Script {
         return this;
     }
 
-    /** Has a router say that a segment of the host was too big for a path that takes packets of {@code mtu} bytes (RFC 1191). */
+    /**
+     * Sends the host an ICMP error which reports that a segment exceeded a path MTU of {@code mtu} bytes (RFC 1191).
+     */
     Script tooBig(Segment lost, int mtu) {
         var packet = Memory.of(new byte[100]);
         int quoted = IpHeader.write(packet, 28, 20, 60, IpProtocol.TCP, HOST, PEER);
@@ -106,7 +109,7 @@ final class Script {
         return this;
     }
 
-    /** Lets time pass, and has the host do what is due. */
+    /** Advances the time and runs the host's timers. */
     Script pass(long millis) {
         long end = now + TimeUnit.MILLISECONDS.toNanos(millis);
         while (tcp.due() <= end) {
@@ -118,13 +121,13 @@ final class Script {
         return this;
     }
 
-    /** Returns the next segment of the host. */
+    /** Returns the next segment that the host sent. */
     Segment next() {
         Segment segment = sent.poll();
         return Objects.requireNonNull(segment, "no segment");
     }
 
-    /** Returns the latest segment of the host, and forgets those before it. */
+    /** Returns the last segment that the host sent, and discards the earlier ones. */
     Segment last() {
         while (sent.size() > 1) {
             sent.remove();
@@ -140,7 +143,7 @@ final class Script {
         assertThat(sent).isEmpty();
     }
 
-    /** Returns a connection that the peer has begun, with a window that is not scaled. */
+    /** Returns a connection that the peer has opened, with an unscaled window. */
     TcpConnection establish(int window) {
         TcpListener listener = Objects.requireNonNull(tcp.listen(null, PORT, 5, () -> {}));
         take(TcpHeader.FLAG_SYN, PEER_FIRST, 0, window, 0);

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A host that passes on the packets of a client from outside and a server. */
+/** Tests a host that relays packets between an external client and a server. */
 class SctpRelayTest {
     private static final int MTU = 1450;
     private static final IpAddress CLIENT = IpAddress.parse("203.0.113.10");
@@ -30,7 +30,7 @@ class SctpRelayTest {
         sent.add(ByteBuffer.allocate(packet.remaining()).put(packet.duplicate()).flip());
     }
 
-    /** A packet with DATA from the port that a client called. */
+    /** Returns a DATA packet with the ports of the client's association. */
     private static ByteBuffer data(int bytes) {
         var packet = ByteBuffer.allocate(bytes);
         SctpPacket.lead(packet, 4000, 5000);
@@ -56,7 +56,7 @@ class SctpRelayTest {
         assertThat(sent).hasSize(3).allMatch(packet -> packet.remaining() <= MTU);
     }
 
-    /** A client calls by IPv4, and its backend has IPv6 alone. */
+    /** The client uses IPv4, and its backend has only IPv6. */
     @Test
     void whatIpv6HasNoRoomForIsLost() {
         UdpFlow ipv6 = Objects.requireNonNull(relay.connect(IpAddress.parse("fd00::2"), 5001, () -> {}));

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is sent when, and again: one rule of an RFC each, to a peer that is 10 ms away. */
+/** Tests transmission and retransmission. Each test checks one rule of an RFC against a peer that is 10 ms away. */
 class SendingRulesTest {
     private static final int FIRST = Script.PEER_FIRST + 1;
     private static final int URGENT = 0x20;

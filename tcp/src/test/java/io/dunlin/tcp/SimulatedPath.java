@@ -7,7 +7,7 @@ import io.dunlin.vxlan.wire.Memory;
 import java.util.List;
 import java.util.Random;
 
-/** Two hosts and the way between them, on virtual time. */
+/** Two hosts and the network path between them, on virtual time. */
 final class SimulatedPath {
     static final IpAddress LEFT = IpAddress.parse("10.0.0.1");
     static final IpAddress RIGHT = IpAddress.parse("10.0.0.2");
@@ -25,12 +25,12 @@ final class SimulatedPath {
     boolean isCut;
 
     /**
-     * What befalls packets.
+     * The conditions of the path.
      *
-     * @param delayNanos one way
-     * @param bitsPerSecond how fast the way is; 0: without limit
-     * @param queueNanos how long packets may wait for it before they are lost
-     * @param loss from 0, never, to 1, always; likewise the others
+     * @param delayNanos the one-way delay
+     * @param bitsPerSecond the bandwidth, or 0 for unlimited
+     * @param queueNanos the longest queuing delay before packets are dropped
+     * @param loss the probability of loss, from 0 to 1; the remaining components are probabilities too
      */
     record Weather(
             long delayNanos,
@@ -45,12 +45,12 @@ final class SimulatedPath {
         }
     }
 
-    /** A host with its TCP, which is called when something is due. */
+    /** A host whose TCP timers are driven by the simulation. */
     final class Host {
         final TcpStack tcp;
         private long due = Long.MAX_VALUE;
 
-        /** When its way to the other host is free. */
+        /** The time at which the host's outgoing link becomes idle. */
         private long free;
 
         Host(IpAddress address, long seed, BufferBudget budget) {
@@ -120,7 +120,7 @@ final class SimulatedPath {
         }
     }
 
-    /** As routers do when their queue is half full (RFC 3168). */
+    /** Sets the ECN congestion mark when the queue is half full, as a router would (RFC 3168). */
     private void mark(Memory packet, long waits) {
         if (waits > weather.queueNanos() / 2 && Ecn.of(packet, 0) != Ecn.NOT_ECT) {
             Ecn.set(packet, 0, Ecn.CE);

@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A host that answers for others, and says nothing before it knows what. */
+/** Tests a host that intercepts connections to other addresses, and stays silent until each request is decided. */
 class StandInTest {
     private static final int FIRST = Script.PEER_FIRST;
     private static final IpAddress CLIENT = IpAddress.parse("10.0.0.2");

@@ -5,7 +5,7 @@ import java.util.Random;
 
 /** An application on a {@link SimulatedPath} that writes a known stream, checks the one that it reads, and can stop reading. */
 final class Talker {
-    /** A prime, so that data that is off by a ring's length does not look right. */
+    /** The period of the stream. It is prime, so that data displaced by a ring's length is detected. */
     private static final int PERIOD = 65_521;
 
     private static final byte[] STREAM = new byte[PERIOD];
@@ -23,7 +23,11 @@ final class Talker {
     long read;
     boolean hasReadEnd;
 
-    /** @param buffer shared by all applications of a simulation */
+    /**
+     * Attaches an application to a connection.
+     *
+     * @param buffer a scratch buffer shared by all applications of a simulation
+     */
     Talker(SimulatedPath.Host host, TcpConnection connection, byte[] buffer) {
         this.host = host;
         this.connection = connection;
@@ -31,7 +35,7 @@ final class Talker {
         connection.onChange(this::run);
     }
 
-    /** Writes so many bytes, and then ends its direction. */
+    /** Writes the given number of bytes, and then shuts down the output. */
     Talker write(long bytes) {
         toWrite = bytes;
         run();

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** One side of a conversation: sends random bytes, checks those of the other side, and ends when it has sent and read all. */
+/**
+ * One side of a bidirectional transfer. It sends random bytes, verifies the peer's, and closes when both are complete.
+ */
 final class Transfer {
     private static final int PIECE = 20_000;
 
@@ -22,7 +24,11 @@ final class Transfer {
 
     boolean hasRead;
 
-    /** @param seed of what is sent; the other side has both seeds the other way round */
+    /**
+     * Creates one side of a transfer.
+     *
+     * @param seed the seed of the outgoing data; the peer uses the two seeds in reverse
+     */
     Transfer(SimulatedPath.Host host, long seed, long bytes, long otherSeed, long otherBytes) {
         this.host = host;
         this.out = new Random(seed);

@@ -10,13 +10,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Every byte arrives once and in order, whatever befalls packets. A failure names its seed. */
+/**
+ * Checks that every byte arrives exactly once and in order, whatever happens to the packets. A failure reports its
+ * seed.
+ */
 class TransferSimulationTest {
     private static final int HISTORIES = Boolean.getBoolean("dunlin.long") ? 10_000 : 200;
     private static final int PORT = 80;
     private static final long LIMIT = Duration.ofHours(2).toNanos();
 
-    /** Returns the virtual seconds that it took. */
+    /** Runs a transfer and returns the elapsed virtual seconds. */
     private static double transfer(SimulatedPath path, long seed, long bytes, long back) {
         var client = new Transfer(path.left, seed, bytes, ~seed, back);
         var server = new Transfer(path.right, ~seed, back, seed, bytes);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A host that speaks for outside clients by UDP, and the host whose port 53 they ask. */
+/** Tests a host that proxies UDP for external clients to port 53 of another host. */
 class UdpFlowTest {
     private static final IpAddress CLIENT = IpAddress.parse("203.0.113.10");
     private static final IpAddress SERVER = IpAddress.parse("10.0.0.2");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Datagrams are fragmented for the path MTU that ICMP errors report. */
+/** Checks that datagrams are fragmented for the path MTU that ICMP errors report. */
 class UdpPathsTest {
     private static final int MTU = 1450;
 
@@ -35,7 +35,7 @@ class UdpPathsTest {
         return sent.stream().mapToInt(fragment -> fragment.length).max().orElseThrow();
     }
 
-    /** Quotes the first fragment that was sent last. */
+    /** Delivers an ICMP error that quotes the first fragment of the last datagram. */
     private void reportMtu(IpAddress from, IpAddress own, int mtu) {
         boolean isIpv4 = own.isIpv4();
         ByteBuffer error = ByteBuffer.allocate(IcmpHeader.LENGTH + 100)

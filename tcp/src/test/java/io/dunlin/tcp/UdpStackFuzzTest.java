@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Any bytes as what a UDP or ICMP packet carries: each gets one answer at most, and what is kept has a limit. */
+/** Fuzzes the payload of UDP and ICMP packets. Each gets at most one reply, and the queued data is bounded. */
 class UdpStackFuzzTest {
     private static final IpAddress HOST = IpAddress.parse("10.0.0.1");
     private static final IpAddress PEER = IpAddress.parse("10.0.0.2");
@@ -37,7 +37,7 @@ class UdpStackFuzzTest {
         for (int i = 0; i < 50_000; i++) {
             var data = new byte[random.nextInt(MOST_PAYLOAD)];
             random.nextBytes(data);
-            if (data.length > 5) { // most are for the open port, and as long as they say
+            if (data.length > 5) { // Address most packets to the open port, with a correct length field.
                 data[2] = 0x35;
                 data[3] = 0x35;
                 data[4] = (byte) (data.length >> 8);

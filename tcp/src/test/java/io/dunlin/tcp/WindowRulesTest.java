@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Windows, acknowledgments under memory pressure, and timestamps, segment by segment. */
+/** Tests windows, acknowledgments under memory pressure, and timestamps, segment by segment. */
 class WindowRulesTest {
     private static final int LIMIT = 16 << 20;
     private static final int FIRST = PEER_FIRST + 1;

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Two hosts on a wire that takes no time. */
+/** Two hosts connected by a link without delay. */
 final class Wire {
     private static final int MTU = 1500;
     private static final int SLOTS = 1 << 9;
@@ -19,7 +19,7 @@ final class Wire {
     private final Queue toClient = new Queue();
     private long now;
 
-    /** Packets on their way. */
+    /** The packets in transit in one direction. */
     private static final class Queue implements PacketSink {
         private final Memory[] packets =
                 Stream.generate(() -> Memory.of(new byte[MTU])).limit(SLOTS).toArray(Memory[]::new);
@@ -34,7 +34,7 @@ final class Wire {
             lengths[slot] = bytes;
         }
 
-        /** Returns how many packets there were. */
+        /** Delivers the queued packets and returns their number. */
         int deliver(TcpStack to, long nowNanos) {
             int before = first;
             while (first < end) {
@@ -51,7 +51,7 @@ final class Wire {
         listener = Objects.requireNonNull(server.listen(null, 80, 1, () -> {}));
     }
 
-    /** A connection, as each side has it. */
+    /** The client and server sides of a connection. */
     record Pair(TcpConnection client, TcpConnection server) {}
 
     Pair connect() {
@@ -60,7 +60,7 @@ final class Wire {
         return new Pair(dialled, Objects.requireNonNull(listener.accept()));
     }
 
-    /** Has packets go to and fro until there are no more, and returns how many there were. */
+    /** Exchanges packets until none are left, and returns their number. */
     int settle() {
         int packets = 0;
         int some = 1;
@@ -72,7 +72,7 @@ final class Wire {
         return packets;
     }
 
-    /** Lets time pass. */
+    /** Advances the time and runs the timers. */
     void pass(long nanos) {
         now += nanos;
         client.tick(now);

@@ -14,7 +14,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** What a node answers or changes by itself: {@link EchoAnswer}, {@link TooBigAnswer}, {@link MssClamp}. */
+/**
+ * Tests the replies and rewrites that a node makes itself: {@link EchoAnswer}, {@link TooBigAnswer} and
+ * {@link MssClamp}.
+ */
 class AnswersTest {
     private static final byte[] NOTHING = {};
     private static final ForwardingTable.Network NETWORK = new ForwardingTable.Network(
@@ -188,7 +191,7 @@ class AnswersTest {
         var bare = new ForwardingTable.Network(new Vni(7), 1400, false, null, null);
         assertUnanswered(ipv4().carrying(Transport.udp(1, 2, data)).bytes(), bare);
         assertUnanswered(ipv6().carrying(Transport.udp(1, 2, data)).bytes(), bare);
-        // but about an echo, and about a first fragment
+        // Echo requests and first fragments do get an error.
         assertThat(tooBig(ipv4().carrying(Transport.icmp(8, 0, 0, data)).bytes()))
                 .hasSize(576);
         assertThat(tooBig(ipv6().carrying(Transport.icmpv6(128, 0, 0, data)).bytes()))
@@ -207,7 +210,7 @@ class AnswersTest {
         }
     }
 
-    /** The node's own answers have identification 0 and "don't fragment" (RFC 6864). */
+    /** Builds the expected replies of the node, which have identification 0 and "don't fragment" set (RFC 6864). */
     private static final class Ipv4PacketOfAnswer {
         static byte[] of(String source, String destination, Transport transport) {
             byte[] packet =

@@ -11,21 +11,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A batch of packets that arrived, and the judge of what {@link GroCoalescer} made of them: whoever takes a super-packet apart again, as
- * {@link SlowSegmenter} does, must have the very packets that arrived, all of them, each flow's in its order.
+ * A batch of received packets, and the oracle for the output of {@link GroCoalescer}. Segmenting the coalesced packets
+ * again with {@link SlowSegmenter} must reproduce exactly the received packets, in order within each flow.
  */
 final class Deliveries implements AutoCloseable {
-    /** Bytes of VXLAN and Ethernet headers before each packet. */
+    /** The length of the VXLAN and Ethernet headers before each packet. */
     private static final int STRIPPED = 22;
 
-    /** Bytes of what a TUN device puts before a packet. */
+    /** The length of the header that a TUN device prepends to a packet. */
     private static final int DEVICE_HEADER = 10;
 
     final PacketBatch batch;
     final GroCoalescer coalescer;
     private final HeaderRun run = new HeaderRun();
 
-    /** What each packet was after {@link IpCheck}; what was dropped there is an empty array. */
+    /** The bytes of each packet after {@link IpCheck}, or an empty array if it was dropped. */
     private final List<byte[]> given = new ArrayList<>();
 
     private final List<Integer> vnis = new ArrayList<>();
@@ -36,7 +36,7 @@ final class Deliveries implements AutoCloseable {
         coalescer.begin();
     }
 
-    /** Receives packets of one length, but the last which may be shorter, into one slot. */
+    /** Receives packets into one slot. All have the same length, except that the last may be shorter. */
     void receive(List<byte[]> packets) {
         int at = batch.nextStart();
         int from = at;
@@ -50,15 +50,15 @@ final class Deliveries implements AutoCloseable {
         assertThat(batch.count()).isEqualTo(before + packets.size());
     }
 
-    /** Takes the next packet through the stages. */
+    /** Runs the next packet through the stages. */
     void add(int vni) {
         add(vni, 0);
     }
 
     /**
-     * The same with flow hashes of the test's choice: whatever two flows are, theirs may be the same.
+     * Runs the next packet through the stages with a limited set of flow hashes, so that different flows collide.
      *
-     * @param hashes how many there are; 0: as many as {@link IpCheck} makes
+     * @param hashes the number of distinct hashes, or 0 to keep those of {@link IpCheck}
      */
     void add(int vni, int hashes) {
         int i = given.size();
@@ -85,7 +85,7 @@ final class Deliveries implements AutoCloseable {
         return batch.memory().toArray(batch.start(i), batch.length(i));
     }
 
-    /** Finishes and judges. */
+    /** Finishes coalescing, verifies the result, and returns the packet indexes of each delivery. */
     List<List<Integer>> deliver() {
         coalescer.finish(batch);
         assertThat(given).hasSize(batch.count());
@@ -117,7 +117,7 @@ final class Deliveries implements AutoCloseable {
         return deliveries;
     }
 
-    /** What a device does to send: nobody's packet lies there. */
+    /** Writes the device headers as a device would, which must not overwrite any packet. */
     private void writeDeviceHeaders() {
         for (int i = 0; i < batch.count(); i++) {
             if (!batch.isPart(i)) {
@@ -172,7 +172,7 @@ final class Deliveries implements AutoCloseable {
         }
     }
 
-    /** A packet as it is once its checksum is finished, if a Linux peer left it unfinished: {@link PeerOffloads}. */
+    /** Returns the packet with its checksum completed, if a Linux peer left it partial; see {@link PeerOffloads}. */
     private static byte[] finished(byte[] packet) {
         byte[] finished = packet.clone();
         if (SlowPacket.isPartial(packet)) {
@@ -181,12 +181,15 @@ final class Deliveries implements AutoCloseable {
         return finished;
     }
 
-    /** All parts of a super-packet in one piece, as a device gathers them. */
+    /** Returns the concatenated parts of a coalesced packet, as a device gathers them. */
     byte[] whole(List<Integer> parts) {
         return Frames.concat(parts.stream().map(this::bytes).toArray(byte[][]::new));
     }
 
-    /** The packet without what means nothing: the identification of one that cannot be fragmented, which of TCP's two zeros it has. */
+    /**
+     * Normalizes the insignificant fields of a packet: the identification of an atomic datagram, and the two forms of a
+     * zero TCP checksum.
+     */
     private static byte[] meaning(byte[] packet) {
         byte[] clean = packet.clone();
         if (SlowPacket.isAtomicIpv4(clean)) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@link GroCoalescer}, case by case: which packets end up together. {@link Deliveries} judges the bytes. */
+/** Tests which packets {@link GroCoalescer} merges, case by case. {@link Deliveries} verifies the bytes. */
 class GroCoalescerExamplesTest {
     private static final int VNI = 7;
     private static final int OTHER_VNI = 8;
@@ -153,7 +153,10 @@ class GroCoalescerExamplesTest {
                         second -> assertThat(second).containsExactly(128, 129, 130));
     }
 
-    /** 44 × 1,448 and 52 bytes of headers are 63,764; with the next one they are 65,212, and with one more too many. */
+    /**
+     * 44 segments of 1,448 bytes plus 52 bytes of headers make 63,764 bytes. A 45th makes 65,212, and a 46th would
+     * exceed the limit.
+     */
     @Test
     void joinsNoMoreThanAnIpPacketHolds() {
         byte[] whole = Ipv4Packet.of("10.0.0.2", "10.0.0.3")

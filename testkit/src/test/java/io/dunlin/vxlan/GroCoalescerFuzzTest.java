@@ -5,14 +5,18 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Any packets in a batch, judged by {@link Deliveries}. After a byte that says how many flow hashes there are, each is two bytes of length
- * and choices, and its own: random ones would hardly ever have right checksums, so they can be made right.
+ * Fuzzes a batch of packets and verifies it with {@link Deliveries}. The first byte is the number of flow hashes. Each
+ * packet follows as two bytes of length and flags, and then its data. A flag fixes the checksums, because random ones
+ * would almost never be valid.
  */
 class GroCoalescerFuzzTest {
     private static final int LENGTH = 0x07ff;
     private static final int OTHER_NETWORK = 0x0800;
     private static final int RIGHT = 0x2000;
-    /** Not bytes of its own but the last packet's, with its sequence number and identification counted up. */
+    /**
+     * The flag that repeats the previous packet with the next sequence number and identification, instead of reading
+     * new data.
+     */
     private static final int NEXT = 0x4000;
 
     private static final int MOST_PACKETS = 140;
@@ -46,7 +50,7 @@ class GroCoalescerFuzzTest {
         }
     }
 
-    /** TCP or UDP without options of IP. */
+    /** Returns whether the packet is TCP or UDP without IP options. */
     private static boolean hasHeaders(byte[] packet) {
         if (packet.length < 60) {
             return false;

@@ -10,8 +10,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * {@link GroCoalescer} under whatever may arrive ({@link Traffic}): {@link Deliveries} judges that nothing is joined wrongly, lost, added or
- * overtaken.
+ * Tests {@link GroCoalescer} with random {@link Traffic}. {@link Deliveries} verifies that no packet is wrongly merged,
+ * lost, added or reordered.
  */
 class GroCoalescerScheduleTest {
     private static final int SLOTS = 256;
@@ -24,13 +24,13 @@ class GroCoalescerScheduleTest {
         run(Traffic.of(random), random);
     }
 
-    /** One of its packets has a right checksum with the value of an unfinished one. */
+    /** This seed produces a packet whose valid checksum equals its partial checksum. */
     @Example
     void joinsNothingWronglyWhereAChecksumLooksUnfinished() {
         joinsNothingWrongly(2772);
     }
 
-    /** So that the property above is known to be about something. */
+    /** Guards against the property above passing vacuously. */
     @Example
     void joinsManyAndLeavesMany() {
         int joined = 0;
@@ -63,7 +63,9 @@ class GroCoalescerScheduleTest {
         }
     }
 
-    /** As UDP_GRO does it: datagrams of one length, the last of which may be shorter. */
+    /**
+     * Returns the end of one receive as UDP_GRO forms it: datagrams of equal length, of which the last may be shorter.
+     */
     private static int endOfReceive(List<Arrival> arrivals, int from) {
         int length = arrivals.get(from).packet().length;
         int bytes = 0;

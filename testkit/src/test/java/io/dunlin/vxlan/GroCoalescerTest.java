@@ -11,7 +11,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** {@link GroCoalescer} gives back what {@link SlowSegmenter} cut. */
+/** Checks that {@link GroCoalescer} restores the packets that {@link SlowSegmenter} segmented. */
 class GroCoalescerTest {
     private static final int VNI = 7;
     private static final int STRIPPED = 22;
@@ -25,7 +25,7 @@ class GroCoalescerTest {
     void givesBackWhatWasCutFromOneSlot(@ForAll("superPackets") SuperPacket given) {
         List<byte[]> segments = given.segments();
         int room = segments.size() * (segments.getFirst().length + STRIPPED);
-        // as many side by side as one receive holds
+        // As many adjacent segments as fit into one receive.
         int together = Math.max(segments.size() * 60_000 / Math.max(room, 60_000), 1);
         try (var deliveries = new Deliveries(segments.size() / together + 1, Math.clamp(room, 576, 65_535))) {
             for (int from = 0; from < segments.size(); from += together) {
@@ -45,7 +45,10 @@ class GroCoalescerTest {
         }
     }
 
-    /** Identifications say nothing where no fragment can be: whatever they are, the first one's stays. */
+    /**
+     * The IP identification is meaningless if a packet cannot be fragmented, so the first one is kept whatever the
+     * others are.
+     */
     @Property(tries = 200)
     void joinsUnfragmentablePacketsWhateverTheirIdentifications(
             @ForAll("superPackets") SuperPacket given, @ForAll Random random) {

@@ -19,7 +19,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@link HeaderRun}, held against the stages it stands in for. */
+/** Checks {@link HeaderRun} against the stages that it bypasses. */
 class HeaderRunTest {
     private static final int VNI = 0x123456;
     private static final long US = 0x0242_0a00_0002L;
@@ -34,7 +34,7 @@ class HeaderRunTest {
     private static final int VXLAN = 8;
     private static final int BEFORE_IP = 22;
 
-    /** What bulk is made of. */
+    /** The kinds of packets in bulk traffic. */
     enum Kind {
         IPV4_TCP(20, true),
         IPV4_UDP(20, false),
@@ -69,7 +69,7 @@ class HeaderRunTest {
         }
     }
 
-    /** What the stages left of a packet. */
+    /** The state of a packet after the stages. */
     private record Outcome(boolean passes, int start, int length, int transport, int protocol, int flow) {
         private static Outcome of(PacketBatch batch, int i) {
             return batch.isDropped(i)
@@ -84,7 +84,7 @@ class HeaderRunTest {
         }
     }
 
-    /** Two datagrams of which the first has begun a run. */
+    /** Two datagrams, of which the first has started a run. */
     private static final class Two implements AutoCloseable {
         private final PacketBatch batch = new PacketBatch(2, 2048);
         private final HeaderRun run = new HeaderRun();
@@ -132,7 +132,7 @@ class HeaderRunTest {
         return changed;
     }
 
-    /** The same with its IPv4 checksum made right again. */
+    /** Returns a copy with a recomputed IPv4 header checksum. */
     private static byte[] summed(byte[] datagram) {
         byte[] packet = Arrays.copyOfRange(datagram, BEFORE_IP, datagram.length);
         SlowPacket.fixIpv4Checksum(packet);
@@ -253,7 +253,7 @@ class HeaderRunTest {
     @ParameterizedTest
     @EnumSource(names = {"IPV4_TCP", "IPV4_UDP"})
     void neverBeginsWithAFragmentOrOptions(Kind kind) {
-        byte[] fragment = kind.datagram(1000); // with its header a multiple of 8
+        byte[] fragment = kind.datagram(1000); // The length including its header is a multiple of 8.
         fragment[BEFORE_IP + 6] = 0x20; // more fragments
         assertThat(goesOn(summed(fragment), summed(fragment))).isFalse();
         byte[] options = Frames.vxlan(
@@ -268,7 +268,7 @@ class HeaderRunTest {
         assertThat(goesOn(options, options)).isFalse();
     }
 
-    /** Whatever is changed: a run that goes on says what the stages would have said. */
+    /** Whichever bytes change, a run that continues must produce the same result as the stages. */
     @Property(tries = 20_000)
     void neverDisagreesWithTheStages(
             @ForAll long seed, @ForAll @IntRange(max = 3) int kind, @ForAll @IntRange(max = 4) int changes) {

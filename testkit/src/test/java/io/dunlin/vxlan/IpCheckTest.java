@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@link IpCheck} drops, and for which reason. */
+/** Tests which packets {@link IpCheck} drops, and for which reason. */
 class IpCheckTest {
     private static Arguments bad(String what, DropReason reason, byte[] packet) {
         return Arguments.of(what, reason, packet);

@@ -6,7 +6,7 @@ import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Ipv6Packet;
 import io.dunlin.testkit.Transport;
 
-/** Packets from one host to another that carry UDP, and are legal until a test changes them. */
+/** Valid UDP packets between two hosts, for tests to modify. */
 final class IpPackets {
     static final byte[] NOTHING = {};
     static final Transport UDP = Transport.udp(1000, 2000, payload(40));

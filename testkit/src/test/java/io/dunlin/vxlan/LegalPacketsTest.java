@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What {@link IpCheck} lets pass, and what it finds out about it: length, transport header, flow. */
+/** Tests which packets {@link IpCheck} accepts, and the length, transport header and flow hash that it derives. */
 class LegalPacketsTest {
     private static Arguments good(String what, byte[] packet) {
         return Arguments.of(what, packet);

@@ -4,7 +4,10 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import org.jspecify.annotations.Nullable;
 
-/** A batch with one packet in it, for tests of a stage. The slot around the packet is full of garbage, which nobody may mistake for it. */
+/**
+ * A batch with a single packet, for testing a stage. The rest of the slot is filled with garbage, to expose reads
+ * beyond the packet.
+ */
 final class OnePacket implements AutoCloseable {
     final PacketBatch batch = new PacketBatch(1, 65_535);
 
@@ -19,7 +22,7 @@ final class OnePacket implements AutoCloseable {
         batch.append(packet.length);
     }
 
-    /** What becomes of a packet in {@link IpCheck}; null if it passes. */
+    /** Returns the reason for which {@link IpCheck} drops a packet, or null if it passes. */
     static @Nullable DropReason check(byte[] packet) {
         try (var one = new OnePacket(packet)) {
             IpCheck.check(one.batch, 0);
@@ -27,7 +30,7 @@ final class OnePacket implements AutoCloseable {
         }
     }
 
-    /** A packet that passed {@link IpCheck}. */
+    /** Returns a batch with a packet that has passed {@link IpCheck}. */
     static OnePacket checked(byte[] packet) {
         var one = new OnePacket(packet);
         IpCheck.check(one.batch, 0);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@link GroCoalescer#addTrain}, held against the stages that it stands in for. */
+/** Checks {@link GroCoalescer#addTrain} against the stages that it bypasses. */
 class SegmentTrainTest {
     private static final int BEFORE_IP = 22;
     private static final int ODD_ONE = 3;
@@ -34,7 +34,7 @@ class SegmentTrainTest {
 
     private int inTrains;
 
-    /** Identifications and sequence numbers come round within the first few. */
+    /** Returns the k-th datagram. Identifications and sequence numbers wrap around within the first few. */
     private static byte[] datagram(Kind kind, int k, int bytes) {
         int sequence = (k - 4) * bytes;
         Transport transport = kind == Kind.IPV4_UDP || kind == Kind.IPV6_UDP
@@ -66,7 +66,7 @@ class SegmentTrainTest {
         return IntStream.range(0, count).mapToObj(k -> datagram(kind, k, bytes)).toList();
     }
 
-    /** Returns what became of each datagram. One that does not go on with the run is left as it is. */
+    /** Returns the outcome for each datagram. A datagram that does not continue the run is left unchanged. */
     private List<String> join(List<byte[]> datagrams, Consumer<PacketBatch> arrival, boolean byTrains) {
         try (var batch = new PacketBatch(datagrams.size(), 2048)) {
             for (byte[] datagram : datagrams) {
@@ -113,7 +113,7 @@ class SegmentTrainTest {
         assertThat(inTrains).isGreaterThan(280);
     }
 
-    /** In a sealed packet no checksum hides a field that the comparison has left out. */
+    /** Uses an encrypted packet, in which no checksum can mask a field that the comparison omits. */
     @ParameterizedTest
     @EnumSource
     void noChangedBitGoesUnnoticed(Kind kind) {

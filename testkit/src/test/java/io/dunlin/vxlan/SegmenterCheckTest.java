@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What {@link Segmenter} believes of what a device says about a packet. */
+/** Tests how {@link Segmenter} validates the offload metadata that a device supplies with a packet. */
 class SegmenterCheckTest {
     private static final byte[] NOTHING = {};
     private static final Transport UDP = Transport.udp(1000, 2000, payload(128 * 10));
@@ -135,7 +135,7 @@ class SegmenterCheckTest {
         }
     }
 
-    /** The packet has 1,308 bytes, its UDP header begins at 20. */
+    /** The packet is 1,308 bytes long, and its UDP header starts at offset 20. */
     @ParameterizedTest(name = "from {0} at {1}: {2}")
     @CsvSource({
         "20, 26, true",

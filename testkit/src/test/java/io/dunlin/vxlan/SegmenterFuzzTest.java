@@ -9,9 +9,15 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Any bytes as a packet, with anything said about it: what passes can be cut or completed, and what leaves are right packets. */
+/**
+ * Fuzzes packets and their offload metadata. Every packet that passes validation can be segmented or completed, and the
+ * results are valid packets.
+ */
 class SegmenterFuzzTest {
-    /** Segment size, 0 for an ordinary packet; where the checksum begins and lies, 0xffff for one that is complete; 2 bytes each. */
+    /**
+     * The length of the metadata, which has three 2-byte fields: the segment size (0 for an ordinary packet), and the
+     * checksum's start and offset (0xffff if it is complete).
+     */
     private static final int SAID = 6;
 
     @FuzzTest

@@ -12,9 +12,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 
-/** {@link Segmenter} against {@link SlowSegmenter}, for any super-packet, segment size and place. */
+/** Checks {@link Segmenter} against {@link SlowSegmenter}, for arbitrary GSO packets, segment sizes and offsets. */
 class SegmenterTest {
-    /** As {@link OnePacket} fills the memory. */
+    /** The filler byte of {@link OnePacket}. */
     private static final byte GARBAGE = (byte) 0xa5;
 
     @Provide
@@ -66,7 +66,7 @@ class SegmenterTest {
         }
     }
 
-    /** What holds for each segment, whatever the model says. */
+    /** Asserts the invariants of every segment, independently of the model. */
     private static void assertIsRight(PacketBatch judge, byte[] segment) {
         judge.clear();
         judge.memory().put(judge.nextStart(), segment);

@@ -15,7 +15,10 @@ import io.dunlin.vxlan.wire.Vni;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stages that make a packet longer, where the kernel has put datagrams side by side: its neighbours stay as they are. */
+/**
+ * Checks that stages which grow a packet do not overwrite its neighbors, when the kernel has received adjacent
+ * datagrams into one slot.
+ */
 class SideBySideTest {
     private static final int VNI = 7;
     private static final int HEADERS = 8 + 14;
@@ -23,7 +26,10 @@ class SideBySideTest {
     private static final long ASKER = 0x0242_0a00_0003L;
     private static final int COUNT = 3;
 
-    /** Three times the same datagram in one slot; of packet {@code index} the VXLAN and Ethernet headers are stripped. */
+    /**
+     * Returns a batch with three copies of a datagram in one slot. Packet {@code index} has its VXLAN and Ethernet
+     * headers stripped.
+     */
     private static PacketBatch received(byte[] datagram, int index) {
         var batch = new PacketBatch(1, COUNT * 1500);
         for (int i = 0; i < COUNT; i++) {
@@ -52,7 +58,7 @@ class SideBySideTest {
         }
     }
 
-    /** An answer is the longer by 50 bytes than what it quotes, the packet by as little as one byte longer than the MTU. */
+    /** An error is 50 bytes longer than its quote, and the packet may exceed the MTU by only one byte. */
     @ParameterizedTest(name = "IPv4, MTU {0}")
     @ValueSource(ints = {576, 577, 600, 1279, 1400})
     void saysFragmentationNeededWithinThePlaceOfThePacket(int mtu) {
@@ -93,7 +99,7 @@ class SideBySideTest {
         }
     }
 
-    /** The answer names a MAC, which a probe (RFC 4862) may not: it is 8 bytes longer. */
+    /** The reply includes a MAC address option, which a probe must not have (RFC 4862), so it is 8 bytes longer. */
     @ParameterizedTest(name = "datagram {0}")
     @ValueSource(ints = {0, 1, 2})
     void answersANeighbourProbeOnlyWhereThereIsRoom(int index) {

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * An IPv4 or IPv6 packet with TCP or UDP as an array of bytes, read and written field by field as RFC 791, 8200, 9293 and 768 draw it. It
- * shares no code with the product, whose judge it is.
+ * Reads and writes the fields of a TCP or UDP packet in a byte array, directly following RFC 791, 8200, 9293 and 768.
+ * It is a reference implementation, and shares no code with the production classes.
  */
 final class SlowPacket {
     static final int TCP = 6;
@@ -47,7 +47,10 @@ final class SlowPacket {
         return u8(packet, 0) >>> 4 == 4;
     }
 
-    /** Whether it is an IPv4 packet whose identification means nothing (RFC 6864 section 4.1). */
+    /**
+     * Returns whether the packet is an atomic IPv4 datagram, whose identification is meaningless (RFC 6864 section
+     * 4.1).
+     */
     static boolean isAtomicIpv4(byte[] packet) {
         return isIpv4(packet) && (u16(packet, 6) & 0x7fff) == 0x4000;
     }
@@ -56,7 +59,7 @@ final class SlowPacket {
         return (int) transportAndProtocol(packet);
     }
 
-    /** Offset of the transport header. */
+    /** Returns the offset of the transport header. */
     static int transport(byte[] packet) {
         return (int) (transportAndProtocol(packet) >>> 32);
     }
@@ -75,7 +78,10 @@ final class SlowPacket {
         return (long) at << 32 | next;
     }
 
-    /** What a packet must not overtake: those between the same addresses, and if it is whole, with the same protocol and ports. */
+    /**
+     * Returns the key within which packets must stay in order: the addresses, plus the protocol and ports if the packet
+     * is not a fragment.
+     */
     static String flow(byte[] packet) {
         boolean ipv4 = isIpv4(packet);
         String addresses = HexFormat.of().formatHex(packet, ipv4 ? 12 : 8, ipv4 ? 20 : 40);
@@ -100,23 +106,23 @@ final class SlowPacket {
         return false;
     }
 
-    /** Offset of the payload; bytes of all headers. */
+    /** Returns the offset of the payload, which is the total length of the headers. */
     static int payload(byte[] packet) {
         int transport = transport(packet);
         return transport + (protocol(packet) == TCP ? u8(packet, transport + 12) / 16 * 4 : 8);
     }
 
-    /** Offset of TCP's flags. */
+    /** Returns the offset of the TCP flags. */
     static int flags(byte[] packet) {
         return transport(packet) + 13;
     }
 
-    /** Offset of the transport checksum. */
+    /** Returns the offset of the transport checksum. */
     static int checksum(byte[] packet) {
         return transport(packet) + (protocol(packet) == TCP ? 16 : 6);
     }
 
-    /** Sets the lengths of IP and UDP, and the checksum of IPv4, to what the array is. */
+    /** Updates the IP and UDP length fields and the IPv4 header checksum to match the array. */
     static void fixLengths(byte[] packet) {
         if (isIpv4(packet)) {
             put16(packet, 2, packet.length);
@@ -136,19 +142,22 @@ final class SlowPacket {
         }
     }
 
-    /** Sets the transport checksum right: of UDP, 0xffff in place of 0 (RFC 768). */
+    /** Sets a valid transport checksum. For UDP, 0 is written as 0xffff (RFC 768). */
     static void complete(byte[] packet) {
         put16(packet, checksum(packet), 0);
         int checksum = Checksum.of(pseudoHeader(packet), segment(packet));
         put16(packet, checksum(packet), checksum == 0 && protocol(packet) == UDP ? 0xffff : checksum);
     }
 
-    /** Sets the transport checksum to the sum of the pseudo-header, as a kernel does that leaves the rest to its device. */
+    /** Sets the transport checksum to the pseudo-header sum, as a kernel does for checksum offload. */
     static void makePartial(byte[] packet) {
         put16(packet, checksum(packet), ~Checksum.of(pseudoHeader(packet)));
     }
 
-    /** Whether the transport checksum is the sum of the pseudo-header: one right checksum in 65,536 has that value too. */
+    /**
+     * Returns whether the transport checksum equals the pseudo-header sum. One in 65,536 valid checksums also has that
+     * value.
+     */
     static boolean isPartial(byte[] packet) {
         byte[] partial = packet.clone();
         makePartial(partial);

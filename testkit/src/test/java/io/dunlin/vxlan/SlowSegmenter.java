@@ -5,15 +5,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What a host sends that cuts a super-packet itself: the model {@link Segmenter} is held against, by the RFCs and by what Linux does
- * (tcp_gso_segment, __udp_gso_segment, inet_gso_segment). Each segment is built whole, from its own copy of the headers.
+ * The reference model for {@link Segmenter}: software segmentation according to the RFCs and Linux (tcp_gso_segment,
+ * __udp_gso_segment, inet_gso_segment). Each segment is built separately, from its own copy of the headers.
  */
 final class SlowSegmenter {
     private SlowSegmenter() {}
 
     /**
-     * @param whole a TCP or UDP packet; what its checksum field holds does not matter
-     * @param size bytes of payload in each segment
+     * Splits a packet into segments.
+     *
+     * @param whole a TCP or UDP packet, whose checksum field is ignored
+     * @param size the payload size of each segment, in bytes
      * @param summed false for UDP without a checksum (RFC 768)
      */
     static List<byte[]> cut(byte[] whole, int size, boolean summed) {

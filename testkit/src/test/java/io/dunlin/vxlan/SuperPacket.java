@@ -14,23 +14,29 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 
 /**
- * A super-packet of any kind, as a kernel hands it to a device.
+ * A GSO packet of any kind, as a kernel passes it to a device.
  *
- * @param size bytes of payload in each segment
- * @param partial whether its checksum covers the pseudo-header only
+ * @param size the payload size of each segment, in bytes
+ * @param partial whether the checksum covers only the pseudo-header
  */
-@SuppressWarnings("ArrayRecordComponent") // a carrier of bytes inside tests; never compared
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 record SuperPacket(byte[] bytes, int size, boolean partial) {
     private static final int ROOM = 65_535;
     private static final int ACK = 0x10;
     private static final int ECE = 0x40;
 
-    /** Whatever {@link Segmenter} cuts: IPv4 options, IPv6 extension headers, any TCP options and flags, UDP without a checksum. */
+    /**
+     * Generates any packet that {@link Segmenter} accepts, including IPv4 options, IPv6 extension headers, any TCP
+     * options and flags, and UDP without a checksum.
+     */
     static Arbitrary<SuperPacket> any() {
         return built(SuperPacket::any);
     }
 
-    /** What {@link GroCoalescer} gives: at least two segments, no options of IP, no flags but ACK, ECE, PSH and FIN. */
+    /**
+     * Generates packets that {@link GroCoalescer} can produce: at least two segments, no IP options, and only the flags
+     * ACK, ECE, PSH and FIN.
+     */
     static Arbitrary<SuperPacket> joined() {
         return built(SuperPacket::joined);
     }
@@ -40,7 +46,7 @@ record SuperPacket(byte[] bytes, int size, boolean partial) {
     }
 
     private static Arbitrary<SuperPacket> built(Build build) {
-        // What makes a packet long or short is jqwik's to shrink; the rest follows from the seed.
+        // jqwik shrinks the values that determine the length. Everything else is derived from the seed.
         Arbitrary<Integer> payload = Arbitraries.oneOf(
                 Arbitraries.integers().between(1, 300), Arbitraries.integers().between(1, ROOM));
         return Combinators.combine(
@@ -156,7 +162,7 @@ record SuperPacket(byte[] bytes, int size, boolean partial) {
         return new SuperPacket(packet, size, partial);
     }
 
-    /** Chooses two bytes of payload so that one segment's checksum comes to 0, which UDP sends as 0xffff. */
+    /** Adjusts two payload bytes so that one segment's checksum is 0, which UDP sends as 0xffff. */
     private static void makeAChecksumZero(byte[] packet, int size, Random random) {
         List<byte[]> segments = SlowSegmenter.cut(packet, size, true);
         int k = random.nextInt(segments.size());
@@ -169,7 +175,7 @@ record SuperPacket(byte[] bytes, int size, boolean partial) {
         }
     }
 
-    /** Tells the batch what a device would about packet {@code index}, which these bytes are. */
+    /** Sets the offload metadata of packet {@code index}, which holds these bytes, as a device would. */
     void describe(PacketBatch batch, int index) {
         batch.setSegmentSize(index, size);
         if (partial) {
@@ -178,7 +184,7 @@ record SuperPacket(byte[] bytes, int size, boolean partial) {
         }
     }
 
-    /** Its segments by the model. */
+    /** Returns the segments according to the reference model. */
     List<byte[]> segments() {
         boolean none = !partial
                 && SlowPacket.protocol(bytes) == SlowPacket.UDP

@@ -12,7 +12,10 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** What a node answers or changes by itself, where the workload's kernel left work to its device: {@link AnswersTest} has the rest. */
+/**
+ * Tests the replies and rewrites that a node makes itself for offloaded packets. {@link AnswersTest} covers ordinary
+ * packets.
+ */
 class SuperPacketAnswersTest {
     private static final int MTU = 1400;
     private static final ForwardingTable.Network NETWORK = new ForwardingTable.Network(
@@ -37,7 +40,7 @@ class SuperPacketAnswersTest {
 
     @Test
     void lowersTheSegmentSizeOfASynWhosePartialChecksumIsThenComplete() {
-        byte[] options = {1, 2, 4, 5, (byte) 0xb4, 4, 2, 0}; // the size, 1460, at an odd offset
+        byte[] options = {1, 2, 4, 5, (byte) 0xb4, 4, 2, 0}; // An MSS of 1460 at an odd offset.
         byte[] clamped = options.clone();
         for (byte[] packet : bothVersions(Transport.tcp(1, 2, Transport.SYN, options, payload(3)))) {
             int size = MTU - SlowPacket.transport(packet) - 20;
@@ -66,7 +69,7 @@ class SuperPacketAnswersTest {
         }
     }
 
-    /** With TCP Fast Open (RFC 7413) a SYN carries data, and may be a super-packet. */
+    /** With TCP Fast Open (RFC 7413), a SYN carries data and may be a GSO packet. */
     @Test
     void lowersTheSegmentSizeInEachSegmentOfASyn() {
         byte[] options = {2, 4, 5, (byte) 0xb4};

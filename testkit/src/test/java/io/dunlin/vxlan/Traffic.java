@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What may arrive in one batch: segments of a few senders, whose packets differ now and then in something that must not be joined; mixed,
- * lost, repeated, out of order and damaged on their way. All of it follows from a seed.
+ * Generates the contents of one receive batch from a seed. A few senders send segments, which occasionally differ in a
+ * field that prevents coalescing. The segments are interleaved, dropped, duplicated, reordered and corrupted.
  */
 final class Traffic {
     private static final int ACK = 0x10;
     private static final int MOST_PACKETS = 200;
 
-    /** The addresses, protocol and ports of one network are another's too. */
+    /** A received packet and its network. Different networks may use the same addresses, protocol and ports. */
     record Arrival(@SuppressWarnings("ArrayRecordComponent") byte[] packet, int vni) {}
 
     private final Random random;
@@ -44,7 +44,7 @@ final class Traffic {
         return random.nextInt(100) < percent;
     }
 
-    /** One sender's writes, each cut into segments. */
+    /** Returns the segments of one sender's writes. */
     private List<Arrival> sender() {
         int vni = chance(70) ? 7 : 9;
         boolean tcp = chance(70);
@@ -104,7 +104,7 @@ final class Traffic {
         return packet;
     }
 
-    /** A packet that a sender may send, or something on the way may have made of it, with right checksums. */
+    /** Returns a variant of a segment that a sender or a middlebox could produce, with valid checksums. */
     private byte[] changed(byte[] segment) {
         byte[] packet = segment.clone();
         boolean ipv4 = SlowPacket.isIpv4(packet);

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@link VxlanEncap} and {@link VxlanDecap}. */
+/** Tests {@link VxlanEncap} and {@link VxlanDecap}. */
 class VxlanStagesTest {
     private static final int VNI = 0x123456;
     private static final long US = 0x0242_0a00_0002L;

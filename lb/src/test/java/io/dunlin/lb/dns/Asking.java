@@ -18,10 +18,10 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.TextParseException;
 
-/** Asks a responder as a client would, with messages that another implementation, dnsjava, writes and reads. */
+/** A test client for a responder. Its messages are encoded and decoded by an independent implementation, dnsjava. */
 final class Asking {
     static final int ID = 0x1234;
-    /** Bytes that no message reaches into. */
+    /** The number of guard bytes on each side of a message. */
     private static final int MARGIN = 64;
 
     private static final byte UNTOUCHED = (byte) 0xa5;
@@ -48,7 +48,7 @@ final class Asking {
         return query;
     }
 
-    /** The answer, which there has to be. */
+    /** Sends a query and returns the response, which must exist. */
     Message ask(Message query) {
         return ask(query.toWire());
     }
@@ -85,7 +85,7 @@ final class Asking {
         return memory.toArray(MARGIN, length);
     }
 
-    /** What the responder returned. */
+    /** Sends a query and returns the responder's raw result. */
     int outcome(byte[] query) {
         Memory memory = placed(query, 512);
         int outcome = responder.answerDatagram(memory, MARGIN, query.length, 512, zone);
@@ -100,7 +100,7 @@ final class Asking {
         return outcome(query.toWire());
     }
 
-    /** Exactly the room that there is, between bytes that are to stay as they are. */
+    /** Places a query in a buffer of exactly the given capacity, between guard bytes. */
     private static Memory placed(byte[] query, int room) {
         var bytes = new byte[MARGIN + Math.max(room, query.length) + MARGIN];
         Arrays.fill(bytes, UNTOUCHED);
@@ -117,7 +117,10 @@ final class Asking {
         }
     }
 
-    /** The addresses of an answer that is one, and other records as their library writes them. */
+    /**
+     * Returns the answer records of a successful response as text: addresses plainly, and other records in dnsjava's
+     * format.
+     */
     static List<String> texts(Message answer) {
         assertThat(answer.getRcode()).isEqualTo(Rcode.NOERROR);
         return answer.getSection(Section.ANSWER).stream()

@@ -14,7 +14,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Section;
 
-/** What dnsjava writes is read as it was meant, and what is written dnsjava reads. */
+/** Checks that the parser reads what dnsjava writes, and that dnsjava reads the responses. */
 class DnsQueryPropertyTest {
     @Property(tries = 500)
     void readsWhatAnotherImplementationWrites(
@@ -54,7 +54,7 @@ class DnsQueryPropertyTest {
         byte[] bytes = new Asking(zone).bytes(message.toWire(), room);
         var answer = new Message(bytes);
         assertThat(answer.getSection(Section.ANSWER)).hasSize(2);
-        // dnsjava compresses names as we do, so that the bytes are the same but for the case of letters behind pointers
+        // dnsjava compresses names in the same way, so re-encoding produces the same bytes.
         assertThat(answer.toWire()).isEqualTo(bytes);
     }
 

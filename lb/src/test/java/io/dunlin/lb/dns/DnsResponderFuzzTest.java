@@ -8,8 +8,8 @@ import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 
 /**
- * Any bytes as a query, to networks with and without upstream servers: none is answered that is no query; answers stay within their room, have
- * the query's id, are responses, and are what another implementation can read.
+ * Fuzzes queries to networks with and without upstream servers. Only queries are answered, and each response fits its
+ * buffer, has the query's ID and the QR flag, and can be parsed by another implementation.
  */
 class DnsResponderFuzzTest {
     private static final int ROOM = 1232;

@@ -180,7 +180,7 @@ class DnsResponderTest {
 
     @Test
     void nameThatOthersEndWithExistsThoughItStandsForNothing() {
-        // RFC 8020: "there is no 1" would say that there is no web.1
+        // NXDOMAIN for "1" would imply that web.1 does not exist either (RFC 8020).
         assertThat(internal.ask("1", Type.A).getRcode()).isEqualTo(Rcode.NOERROR);
         assertThat(internal.ask("1.backend", Type.A).getRcode()).isEqualTo(Rcode.NOERROR);
         assertThat(internal.ask("backend", Type.A).getRcode()).isEqualTo(Rcode.NOERROR);
@@ -309,10 +309,10 @@ class DnsResponderTest {
     @Test
     void compressedAndOverlongNamesAreNoQuestion() {
         byte[] query = Asking.query("web", Type.A).toWire();
-        query[12] = (byte) 0xc0; // a pointer to itself
+        query[12] = (byte) 0xc0; // A compression pointer to itself.
         query[13] = 12;
         assertThat(backend.ask(query).getRcode()).isEqualTo(Rcode.FORMERR);
-        query[12] = 64; // neither a length nor a pointer
+        query[12] = 64; // Neither a valid length nor a pointer.
         assertThat(backend.ask(query).getRcode()).isEqualTo(Rcode.FORMERR);
         assertThat(backend.outcome(Asking.query("a.".repeat(126) + "a", Type.A)))
                 .isEqualTo(DnsResponder.ASK_UPSTREAM); // 255 bytes

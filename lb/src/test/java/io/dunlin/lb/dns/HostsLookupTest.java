@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HostsLookupTest {
-    /** Lines as systems have them. */
+    /** The lines are taken from real systems. */
     @ParameterizedTest
     @CsvSource({
         "hosts: mymachines resolve [!UNAVAIL=return] files myhostname dns, hosts: files myhostname dns",

@@ -85,7 +85,7 @@ class NameAnswerTest {
     void takesAPartialChecksumAndWritesAWholeOne() throws Exception {
         int i = packet(ipv4(query("web", Type.A)));
         int udp = batch.transport(i);
-        UdpHeader.setChecksum(batch.memory(), udp, 0x1111); // whatever the pseudo-header's sum may be
+        UdpHeader.setChecksum(batch.memory(), udp, 0x1111); // An arbitrary partial checksum.
         batch.setChecksumPartial(i, udp, udp + UdpHeader.CHECKSUM);
         assertThat(answer(i)).isEqualTo(ANSWERED);
         assertThat(batch.isChecksumPartial(i)).isFalse();
@@ -120,7 +120,7 @@ class NameAnswerTest {
             byte[] packet = packets.get(n);
             int i = append(packet);
             if (batch.isDropped(i)) {
-                continue; // a fragment that is none
+                continue; // The packet is an invalid fragment, which validation already drops.
             }
             assertThat(answer(i)).as("packet %d", n).isEqualTo(NO_QUERY);
             assertThat(batch.memory().toArray(batch.start(i), batch.length(i))).isEqualTo(packet);

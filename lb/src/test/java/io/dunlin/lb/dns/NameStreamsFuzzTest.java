@@ -14,8 +14,8 @@ import java.nio.ByteBuffer;
 import java.util.Random;
 
 /**
- * Any segments, with numbers that fit what came before or any: each reply is a right packet, or a super-packet that can be cut, and queries for others
- * are answered now and then.
+ * Fuzzes TCP segments with plausible or arbitrary sequence numbers. Every reply must be a valid packet or a GSO packet
+ * that can be segmented. Forwarded queries are occasionally answered.
  */
 class NameStreamsFuzzTest {
     private static final int MOST_SEGMENTS = 200;
@@ -69,7 +69,7 @@ class NameStreamsFuzzTest {
         }
     }
 
-    /** The number behind all that was sent. */
+    /** Validates a reply, and returns the sequence number that follows it. */
     private static int check(PacketBatch batch, int index) {
         IpCheck.check(batch, index);
         assertThat(batch.dropReason(index)).isNull();

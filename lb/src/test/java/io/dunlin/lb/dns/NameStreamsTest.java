@@ -20,11 +20,11 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** A peer by hand, which can lose and repeat what a kernel would not. */
+/** Tests DNS over TCP with a scripted peer, which can drop and repeat segments at will. */
 class NameStreamsTest {
     private static final int VNI = 4096;
     private static final int MTU = 1450;
-    private static final int FIRST = 0xffff_fff0; // so that numbers wrap round
+    private static final int FIRST = 0xffff_fff0; // Chosen so that sequence numbers wrap around.
     private static final int RST = 0x04;
 
     private final PacketBatch batch = new PacketBatch(4, 65_535);
@@ -40,8 +40,8 @@ class NameStreamsTest {
     private int next = FIRST;
     private int seen;
 
-    /** What came back; payload of a super-packet whole. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** A reply, with the entire payload if it is a GSO packet. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record Reply(Outcome outcome, int flags, int sequence, int acknowledged, int window, byte[] payload) {}
 
     @AfterEach

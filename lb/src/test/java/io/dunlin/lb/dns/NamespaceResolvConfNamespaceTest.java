@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code ip netns exec} shows of the files to other people's programs, in a namespace where dnsmasq is the gateway. */
+/**
+ * Tests how third-party programs see the files under {@code ip netns exec}, in a namespace where dnsmasq acts as the
+ * gateway.
+ */
 @Timeout(60)
 class NamespaceResolvConfNamespaceTest {
     private static final String WORKLOAD = "workload";
@@ -53,7 +56,10 @@ class NamespaceResolvConfNamespaceTest {
         return String.valueOf(lab.path(WORKLOAD).getFileName());
     }
 
-    /** A libnss_resolve.so.2 whose daemon knows the host's networks alone, and says so (nss-resolve(8)). */
+    /**
+     * The source of a fake libnss_resolve.so.2 whose daemon knows only the host's networks, and reports other names as
+     * not found (nss-resolve(8)).
+     */
     private static final String HOSTS_DAEMON = """
             #include <netdb.h>
             #include <nss.h>

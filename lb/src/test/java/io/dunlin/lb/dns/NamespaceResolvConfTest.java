@@ -27,7 +27,7 @@ class NamespaceResolvConfTest {
         files = files("node-01");
     }
 
-    /** Of a system that says nothing of processes. */
+    /** Returns a manager for a system without process information in /proc. */
     private NamespaceResolvConf files(String node) {
         return files(node, new WritingProcess(temporary.resolve("no-proc")));
     }
@@ -88,7 +88,7 @@ class NamespaceResolvConfTest {
 
     @Test
     void whatItLeftBehindWhenItWasKilledIsItsOwnAgain() throws IOException {
-        write(files, "web1"); // and no remove
+        write(files, "web1"); // The file is not removed, as after a kill.
         var restarted = files("node-01");
         assertThat(write(restarted, "web1")).isEqualTo(Outcome.TAKEN_OVER);
         restarted.remove("web1");
@@ -204,7 +204,7 @@ class NamespaceResolvConfTest {
         new NamespaceResolvConf(temporary.resolve("none"), "node-01", later, temporary).removeAbandoned();
     }
 
-    /** As often as it is killed: what it takes over says the same of the directory. */
+    /** However often the node is killed, the file that it takes over keeps its marker about the directory. */
     @Test
     void whatItTakesOverDoesNotMakeADirectoryOfOthersItsOwn() throws IOException {
         Files.createDirectories(root.resolve("web1"));

@@ -15,12 +15,12 @@ import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Against plain arrays, one for each version; and that a change copies little of what there is. */
+/** Checks each version against a plain array, and checks that a change copies little data. */
 class PagesPropertyTest {
     static final int SIZE = 4 * Pages.LEAST;
     private static final int MANY = 100_000;
 
-    /** One line of changes, each element a place; every tenth is published. */
+    /** Applies a sequence of changes at the given indexes, and publishes every tenth version. */
     @Property
     void eachVersionStaysAsItWasPublished(@ForAll @Size(max = 200) List<@IntRange(max = SIZE - 1) Integer> places) {
         var published = new ArrayList<Pages<Integer>>();
@@ -59,7 +59,7 @@ class PagesPropertyTest {
     void aChangeOfOneNameAmongManyCopiesLittle() {
         Zone zone = Zone.of(ZoneSpec.named("backend"))
                 .with(edit -> IntStream.range(0, MANY).forEach(i -> edit.putEndpoint("e" + i, List.of(address(i)))));
-        Zone moved = move(zone, "e8", MANY); // loads what it needs
+        Zone moved = move(zone, "e8", MANY); // A warm-up that loads the necessary classes.
         long before = allocated();
         Zone changed = move(moved, "e7", MANY + 1);
         long bytes = allocated() - before;

@@ -10,14 +10,15 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Names for a workload that is in several networks. */
+/** Tests DNS for a workload that is attached to several networks. */
 class SeveralNetworksTest {
     @Test
     void aWorkloadInSeveralNetworksIsToldTheNamesOfAllThoseOfTheOneItAsksFirst() {
         Zone other = Zone.of(ZoneSpec.named("other").subnets(List.of(Cidr.parse("10.9.0.0/24"))))
                 .with(edit -> {
                     edit.putEndpoint("db", Zones.addresses("10.9.0.2"));
-                    edit.putEndpoint("1", Zones.addresses("10.9.0.4")); // others end with it here: web.1
+                    // In the first zone this name is only a suffix, of web.1.
+                    edit.putEndpoint("1", Zones.addresses("10.9.0.4"));
                     edit.putEndpoint("web.1", Zones.addresses("10.9.0.3"));
                 });
         var both = new Asking(Zones.backend().beside(List.of(other)));

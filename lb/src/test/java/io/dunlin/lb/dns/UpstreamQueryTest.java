@@ -87,7 +87,9 @@ class UpstreamQueryTest {
         return UpstreamQuery.of(batch, i, 1450);
     }
 
-    /** The packet as it is, but for its identification, which "don't fragment" allows to be any. */
+    /**
+     * Returns the response packet, ignoring its IP identification, which may be arbitrary when "don't fragment" is set.
+     */
     private byte[] packet(UpstreamQuery query, byte[] answer) {
         batch.clear();
         int i = query.answer(batch, responder, answer);

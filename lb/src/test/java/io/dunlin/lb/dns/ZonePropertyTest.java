@@ -25,12 +25,14 @@ import org.xbill.DNS.PTRRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Any changes, and the zone answers what a slow model, which looks at all there is for each question, says. */
+/**
+ * Applies arbitrary changes, and checks the zone's answers against a slow model that scans all names for each query.
+ */
 class ZonePropertyTest {
     private static final List<String> NAMES =
             List.of("a", "b", "a.b", "b.a", "tasks.a", "A", "n", "a.n", "x.y.z", "y.z", "z", "a..b", "very-long");
 
-    /** A change, to the zone and the model alike. */
+    /** A change that is applied to both the zone and the model. */
     record Change(Consumer<Zone.Edit> toZone, Consumer<Model> toModel, String text) {
         @Override
         public String toString() {
@@ -58,7 +60,7 @@ class ZonePropertyTest {
             }
         }
 
-        @SuppressWarnings("ReferenceEquality") // two kinds may hold the same
+        @SuppressWarnings("ReferenceEquality") // The maps of two kinds may have equal contents.
         private void remove(Map<String, List<IpAddress>> kind, String name) {
             List<IpAddress> before = kind.remove(key(name));
             if (before != null && kind != tasks) {
@@ -67,12 +69,12 @@ class ZonePropertyTest {
             }
         }
 
-        @SuppressWarnings("ReferenceEquality") // two kinds may hold the same
+        @SuppressWarnings("ReferenceEquality") // The maps of two kinds may have equal contents.
         private String prefix(Map<String, List<IpAddress>> kind) {
             return kind == tasks ? "tasks." : "";
         }
 
-        /** Null: there is no such name. */
+        /** Returns the addresses of a name, or null if it does not exist. */
         private @Nullable List<IpAddress> find(String name) {
             String asked = key(name);
             for (var kind : List.of(services, tasks, endpoints)) {

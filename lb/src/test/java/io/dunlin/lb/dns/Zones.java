@@ -5,7 +5,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The network most tests ask about. */
+/** The zones that most tests query. */
 final class Zones {
     private static final ZoneSpec SPEC =
             ZoneSpec.named("backend").subnets(List.of(Cidr.parse("10.0.0.0/24"), Cidr.parse("fd00::/64")));

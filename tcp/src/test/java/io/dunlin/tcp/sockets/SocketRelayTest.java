@@ -29,7 +29,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code program ── socket ── SocketRelay ── TCP of a host ── packets ── TCP of another host ── service}, all in this process. */
+/**
+ * Tests the chain {@code program ── socket ── SocketRelay ── TCP of a host ── packets ── TCP of another host ──
+ * service} within one process.
+ */
 class SocketRelayTest {
     private static final int MTU = 1450;
     private static final int PORT = 80;
@@ -104,7 +107,7 @@ class SocketRelayTest {
     private void carryUntilOver() {
         await(() -> {
             try {
-                relay.ready(); // perhaps
+                relay.ready(); // Spurious readiness is harmless.
                 var _ = relay.carry(connection, buffer);
                 return relay.isOver();
             } catch (IOException e) {
@@ -139,7 +142,7 @@ class SocketRelayTest {
         }));
         Thread listening = Thread.startVirtualThread(() -> unchecked(() -> {
             while (program.read(received) >= 0) {
-                // until the end
+                // Read until the end of the stream.
             }
         }));
 

@@ -28,8 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Beside other people's programs, on loopback:
- *
+ * Tests interoperation with dig and dnsmasq, on loopback:
  * <pre>
  *   dig → DnsServer (backend) → dnsmasq 1 (killed), dnsmasq 2
  * </pre>
@@ -58,7 +57,7 @@ class DigAndDnsmasqLiveTest {
         second = Dnsmasq.start(directory.resolve("second.log"), records);
         UpstreamConfig config = UpstreamConfig.of(List.of())
                 .servers(List.of(first.address(), second.address()))
-                .timeout(Duration.ofSeconds(1)); // where the kernel does not say that nobody listens (docs/adr/0009)
+                .timeout(Duration.ofSeconds(1)); // For kernels that do not report an unreachable port (docs/adr/0009).
         var random = new SecureRandom();
         var exchange = new SocketExchange(random, System::nanoTime);
         forwarder = new Forwarder(config, new Upstreams(() -> config, _ -> false, exchange, random, System::nanoTime));
@@ -144,7 +143,7 @@ class DigAndDnsmasqLiveTest {
             if (i == 5) {
                 first.kill();
             }
-            // a name of its own each time, which is not known yet
+            // Use a new name each time, to bypass the cache.
             assertThat(dig("+tries=1", "+time=5", "+short", "n" + i + ".each.test"))
                     .isEqualTo("192.0.2.9\n");
         }

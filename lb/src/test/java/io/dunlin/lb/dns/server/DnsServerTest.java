@@ -35,7 +35,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** A server whose upstream server is another one of us, on loopback. */
+/** Tests a server whose upstream server is a second {@link DnsServer}, on loopback. */
 @Timeout(60)
 class DnsServerTest {
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -103,7 +103,7 @@ class DnsServerTest {
                 all.putShort((short) query.length).put(query);
             }
             for (byte one : Arrays.copyOf(all.array(), all.position())) {
-                socket.getOutputStream().write(one); // as slowly as can be
+                socket.getOutputStream().write(one); // Send one byte at a time.
             }
             for (String name : names) {
                 assertThat(read(socket).getQuestion().getName()).hasToString(name + ".");
@@ -136,7 +136,7 @@ class DnsServerTest {
         try {
             return socket.getInputStream().read() == -1;
         } catch (IOException e) {
-            return true; // reset
+            return true; // The connection was reset.
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** A dnsmasq on loopback with records of its own, which ends with the test. */
+/** A dnsmasq process on loopback that serves the given records, and is killed when it is closed. */
 final class Dnsmasq implements AutoCloseable {
     private static final int PORT = 5300;
     private static final AtomicInteger STARTED = new AtomicInteger();
@@ -26,10 +26,13 @@ final class Dnsmasq implements AutoCloseable {
         this.address = address;
     }
 
-    /** @param records options, like {@code --host-record=a.test,192.0.2.1} */
+    /**
+     * Starts dnsmasq and waits until it responds.
+     *
+     * @param records dnsmasq options, such as {@code --host-record=a.test,192.0.2.1}
+     */
     static Dnsmasq start(Path log, List<String> records) throws IOException, InterruptedException {
-        // An address of its own: a port that was free a moment ago may be somebody's by the time dnsmasq
-        // asks for it.
+        // Use a unique address, because a port that is free now may be taken by the time dnsmasq binds it.
         long pid = ProcessHandle.current().pid();
         var address = new InetSocketAddress(
                 "127." + (53 + STARTED.getAndIncrement() % 100) + "." + (pid >> 8 & 0xff) + "." + (pid & 0xff), PORT);
@@ -46,7 +49,7 @@ final class Dnsmasq implements AutoCloseable {
         return server;
     }
 
-    /** Asks until it answers: the kernel says at once while nobody listens. */
+    /** Queries the server until it responds. Until then, the kernel immediately reports the port as unreachable. */
     private void awaitReady() throws IOException {
         byte[] query = {0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 1};
         long tries = READY_MILLIS / 10;
@@ -69,7 +72,7 @@ final class Dnsmasq implements AutoCloseable {
         return address;
     }
 
-    /** As kill -9 does, and at once. */
+    /** Kills the process with SIGKILL and waits for it to exit. */
     void kill() {
         process.destroyForcibly();
         try {

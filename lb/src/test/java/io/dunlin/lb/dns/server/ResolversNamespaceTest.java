@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Other people's resolvers in a workload's namespace, which finds the gateway in its resolv.conf; their packets are answered where they lie:
- *
+ * Tests third-party resolvers in a workload's namespace, whose resolv.conf points to the gateway. Their packets are
+ * answered in place:
  * <pre>
  *   getent, musl, dig → kernel (UDP, TCP) → TUN device → NameAnswer, NameStreams → back
  *   (namespace "workload", 10.0.0.2, fd00::2)             (10.0.0.1, fd00::1)

@@ -173,7 +173,7 @@ class CachingResolverTest {
         assertThat(servers.asked).hasSize(1);
     }
 
-    /** RFC 2308 sections 3 and 5. */
+    /** See RFC 2308 sections 3 and 5. */
     @Test
     void nothingIsRememberedAsLongAsItsAuthoritySays() {
         for (int rcode : new int[] {Rcode.NXDOMAIN, Rcode.NOERROR}) {
@@ -269,7 +269,7 @@ class CachingResolverTest {
         assertThat(ttl(ask(query("www.test.")))).isEqualTo(7);
     }
 
-    /** musl's name_from_dns_search: with ndots:0 a short name is asked for as it is, and not again. */
+    /** With ndots:0, musl's name_from_dns_search queries a short name as it is and never tries the search domains. */
     @Test
     void shortNamesAreFoundInTheHostsSearchDomains() {
         domains = List.of("no.test", "corp.test");

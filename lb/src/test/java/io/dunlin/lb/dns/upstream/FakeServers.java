@@ -15,24 +15,28 @@ import java.util.Queue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Servers in memory, and the time that passes while they are waited for. */
+/** In-memory DNS servers, with a virtual clock that advances while a query waits for them. */
 final class FakeServers implements Exchange {
     private final Map<InetSocketAddress, Function<byte[], List<byte[]>>> servers = new HashMap<>();
     final List<InetSocketAddress> asked = new ArrayList<>();
     final List<Integer> ids = new ArrayList<>();
-    /** How long a server takes for its answers. */
+    /** The response delay of each server. */
     final Map<InetSocketAddress, Duration> delays = new HashMap<>();
-    /** Conversations that were not closed. */
+    /** The number of open conversations. */
     int open;
 
     long nowNanos;
 
-    /** @param behaviour the messages that come back for a query */
+    /**
+     * Adds a server.
+     *
+     * @param behaviour maps a query to the messages that the server sends back
+     */
     void put(InetSocketAddress server, Function<byte[], List<byte[]>> behaviour) {
         servers.put(server, behaviour);
     }
 
-    /** A response to the query with that code. */
+    /** Returns a response to the query with the given response code. */
     static byte[] response(byte[] query, int rcode) {
         byte[] response = query.clone();
         Memory memory = Memory.of(response);

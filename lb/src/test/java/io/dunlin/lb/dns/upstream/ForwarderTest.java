@@ -56,7 +56,7 @@ class ForwarderTest {
         return forwarder.forward(asker, QUERY, false, answer -> answers.add(Optional.ofNullable(answer)));
     }
 
-    /** Asks a server that says nothing before the gate is open, and then is gone. */
+    /** Returns a forwarder whose server blocks until the gate opens, and then fails. */
     private Forwarder forwarder() {
         Exchange exchange = (_, _, _) -> new Exchange.Conversation() {
             @Override

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Any bytes as the query that a workload sent, and any that a server sends back, with the right id and without: what is taken has the query's id
- * and question, can be cut to any size, and can be kept for others.
+ * Fuzzes both the workload's query and the server's response, with matching and non-matching IDs. An accepted response
+ * has the query's ID and question, can be truncated to any size, and is safe to cache.
  */
 class UpstreamAnswerFuzzTest {
     private static final InetSocketAddress SERVER =
@@ -28,7 +28,7 @@ class UpstreamAnswerFuzzTest {
         byte[] answer = Arrays.copyOfRange(data, Math.min(1 + split, data.length), data.length);
         Memory room = Memory.of(Arrays.copyOf(query, Math.max(query.length, 512)));
         if (query.length < 12 || new DnsResponder().fail(room, 0, query.length) == DnsResponder.NO_ANSWER) {
-            return; // such are not sent on
+            return; // Such messages are never forwarded.
         }
         var servers = new FakeServers();
         servers.put(SERVER, sent -> {

@@ -165,7 +165,7 @@ class UpstreamsTest {
         assertThat(upstreams.ask(bytes, false)).isEqualTo(response(bytes, Rcode.NOERROR));
     }
 
-    /** RFC 6891 section 7: responders that do not know EDNS answer FORMERR; old ones without the question. */
+    /** Servers without EDNS support respond with FORMERR, and old ones omit the question (RFC 6891 section 7). */
     @Test
     void serverThatDoesNotKnowEdnsIsAskedWithoutIt() throws Exception {
         Message query = new Message(query());
@@ -243,7 +243,7 @@ class UpstreamsTest {
         assertThat(servers.open).isZero();
     }
 
-    /** As a host's resolv.conf has it that says nothing of time. */
+    /** Returns a client with the default timeouts of a resolv.conf that has no options. */
     private Upstreams patient(InetSocketAddress... all) {
         UpstreamConfig config = ResolvConf.upstream("", _ -> 0, _ -> {}).servers(List.of(all));
         return new Upstreams(() -> config, _ -> false, servers, new Random(1), () -> servers.nowNanos);
