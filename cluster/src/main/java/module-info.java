@@ -1,6 +1,9 @@
-/** What the managers of a swarm agree on, and how. It has no API for programs: {@code io.dunlin.swarm} has. */
+/**
+ * The replicated state of a swarm, and the Raft, RPC and certificate code that maintains it. This module is internal:
+ * applications use {@code io.dunlin.swarm}.
+ */
 @SuppressWarnings({"module", "requires-automatic"
-}) // nodes are built later, and MicroRaft has no module name of its own
+}) // The target modules are built later, and MicroRaft is an automatic module.
 module io.dunlin.cluster {
     exports io.dunlin.cluster.bytes to
             io.dunlin.swarm;

@@ -146,7 +146,8 @@ class DisasterRecoveryTest {
 
         SwarmNode moved = put(SwarmNode.resume(config("m1", 11)).orElseThrow());
         put(SwarmNode.init(config("stranger", 13)));
-        assertThatThrownBy(() -> SwarmNode.rejoin(config("w", 12), at(13))).hasMessageContaining("not of this swarm");
+        assertThatThrownBy(() -> SwarmNode.rejoin(config("w", 12), at(13)))
+                .hasMessageContaining("not issued by this swarm");
         SwarmNode worker = put(SwarmNode.rejoin(config("w", 12), at(11)));
 
         assertThat(addresses(attach(worker, "db"))).isEqualTo(before);

@@ -116,7 +116,7 @@ class MemorySwarmTest {
         swarm.cutOff("host2");
         assertThatThrownBy(() -> attach(two, "backend", "another"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no manager is reached");
+                .hasMessageContaining("no manager is reachable");
         Await.await(() -> one.swarm().toString(), () -> !isUp("host2"));
         one.swarm().createNetwork(SwarmNetworkSpec.named("later"));
 

@@ -194,7 +194,7 @@ class MemoryTasksTest {
         var exchange = new Exchange(1, Duration.ZERO, true, true);
         create(Replicas.of(2).exchange(exchange));
         awaitAll(2, "hello");
-        assertThatThrownBy(() -> manager.swarm().rollBack(null, "web")).hasMessageContaining("cannot go back");
+        assertThatThrownBy(() -> manager.swarm().rollBack(null, "web")).hasMessageContaining("cannot be rolled back");
         manager.swarm()
                 .updateTasks(
                         null,

@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Reads what {@link ByteWriter} wrote, and nothing else: each method throws {@link MalformedBytes} for what no writer writes. */
+/**
+ * Strictly decodes the output of {@link ByteWriter}. Every method throws {@link MalformedBytes} for input that a writer
+ * cannot have produced.
+ */
 public final class ByteReader {
     private final ByteBuffer bytes;
 
@@ -23,8 +26,8 @@ public final class ByteReader {
 
     private void require(int more) {
         if (more < 0 || bytes.remaining() < more) {
-            throw new MalformedBytes("ends at byte " + bytes.limit() + ", and " + Integer.toUnsignedString(more)
-                    + " more are needed from byte " + bytes.position());
+            throw new MalformedBytes("truncated input: it ends at byte " + bytes.limit() + ", but "
+                    + Integer.toUnsignedString(more) + " bytes are needed at byte " + bytes.position());
         }
     }
 
@@ -46,7 +49,7 @@ public final class ByteReader {
     public boolean flag() {
         int value = octet();
         if (value > 1) {
-            throw new MalformedBytes("a flag of " + value);
+            throw new MalformedBytes("invalid boolean value " + value);
         }
         return value == 1;
     }
@@ -55,7 +58,7 @@ public final class ByteReader {
         int place = octet();
         E[] constants = type.getEnumConstants();
         if (place >= constants.length) {
-            throw new MalformedBytes("no " + type.getSimpleName() + " has the number " + place);
+            throw new MalformedBytes("unknown " + type.getSimpleName() + " ordinal " + place);
         }
         return constants[place];
     }
@@ -75,7 +78,7 @@ public final class ByteReader {
                     .decode(ByteBuffer.wrap(raw()))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new MalformedBytes("a text that is no UTF-8");
+            throw new MalformedBytes("a string is not valid UTF-8");
         }
     }
 
@@ -89,7 +92,10 @@ public final class ByteReader {
         return valid(() -> new Subnet(base, prefix));
     }
 
-    /** Makes a value whose own constructor refuses what cannot be. */
+    /**
+     * Constructs a value, and converts an {@link IllegalArgumentException} from its constructor to
+     * {@link MalformedBytes}.
+     */
     public static <T> T valid(Supplier<T> value) {
         try {
             return value.get();
@@ -100,7 +106,7 @@ public final class ByteReader {
 
     public <T> List<T> all(Function<ByteReader, T> read) {
         int count = small();
-        require(count); // each takes a byte at least, so no list is larger than what arrived
+        require(count); // Each element takes at least one byte, so a list cannot be larger than the input.
         var all = new ArrayList<T>();
         for (int i = 0; i < count; i++) {
             all.add(read.apply(this));
@@ -112,7 +118,7 @@ public final class ByteReader {
         var texts = new TreeMap<String, String>();
         all(ByteReader::entry).forEach(entry -> {
             if (!texts.isEmpty() && texts.lastKey().compareTo(entry.key()) >= 0) {
-                throw new MalformedBytes("\"" + entry.key() + "\" out of order");
+                throw new MalformedBytes("\"" + entry.key() + "\" is out of order");
             }
             texts.put(entry.key(), entry.value());
         });
@@ -125,14 +131,14 @@ public final class ByteReader {
         return new Entry(text(), text());
     }
 
-    /** Whether nothing is left to read. */
+    /** Returns whether all input has been read. */
     public boolean isAtEnd() {
         return !bytes.hasRemaining();
     }
 
     public void end() {
         if (bytes.hasRemaining()) {
-            throw new MalformedBytes(bytes.remaining() + " bytes too many");
+            throw new MalformedBytes(bytes.remaining() + " unexpected trailing bytes");
         }
     }
 }

@@ -8,7 +8,10 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Writes what {@link ByteReader} reads. Numbers are in network order, texts are UTF-8 behind their length, lists behind their count. */
+/**
+ * Encodes values for {@link ByteReader}. Integers are big-endian, strings are length-prefixed UTF-8, and lists are
+ * prefixed with their size.
+ */
 public final class ByteWriter {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
@@ -28,8 +31,8 @@ public final class ByteWriter {
         return this;
     }
 
-    /** A constant's place is its number: new ones go to the end. */
-    @SuppressWarnings("EnumOrdinal") // tests hold the numbers of each
+    /** Writes an enum constant as its ordinal, so new constants must be appended. */
+    @SuppressWarnings("EnumOrdinal") // Tests pin the ordinals of each enum.
     public ByteWriter constant(Enum<?> constant) {
         bytes.write(constant.ordinal());
         return this;
@@ -41,7 +44,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Without their length. */
+    /** Writes bytes without a length prefix. */
     public ByteWriter bytes(byte[] more) {
         bytes.writeBytes(more);
         return this;
@@ -67,7 +70,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** In the map's order, which has to be the keys' own: equal states have equal bytes. */
+    /** Writes a map in iteration order. The map must be sorted by key, so that equal states have equal encodings. */
     public ByteWriter texts(Map<String, String> texts) {
         return all(texts.entrySet(), (out, each) -> out.text(each.getKey()).text(each.getValue()));
     }

@@ -1,6 +1,9 @@
 package io.dunlin.cluster.bytes;
 
-/** Bytes that are no request and no state, and why. Managers read strictly: who skipped what it does not know would have another state than the others. */
+/**
+ * Thrown for bytes that are not a valid encoding. Decoding is strict, because a manager that skipped unknown fields
+ * would diverge from the other replicas.
+ */
 public final class MalformedBytes extends RuntimeException {
     private static final long serialVersionUID = 1;
 

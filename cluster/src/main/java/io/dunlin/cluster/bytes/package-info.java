@@ -1,4 +1,4 @@
-/** How everything that managers write down or send each other looks as bytes. */
+/** The binary encoding of everything that managers store or send. */
 @NullMarked
 package io.dunlin.cluster.bytes;
 

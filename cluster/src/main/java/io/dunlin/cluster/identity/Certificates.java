@@ -7,32 +7,35 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 
-/** Looks at certificates that others show. */
+/** Validates the certificates that peers present. */
 public final class Certificates {
     private Certificates() {}
 
     /**
-     * Finds out who shows a certificate. TLS has made sure that it has the key.
+     * Validates a peer's certificate and returns its subject. TLS has already proved that the peer holds the private
+     * key.
      *
-     * @param mayBeExpired whether it is enough that it held once, for a node that was off and asks for a new one
-     * @throws Untrusted if none of the roots signed it, or it does not hold now
+     * @param mayBeExpired whether to accept an expired certificate, as for a node that was offline and requests a
+     *     renewal
+     * @throws Untrusted if no trusted root CA signed the certificate, or it is outside its validity period
      */
     public static Subject check(
             X509Certificate shown, Collection<X509Certificate> roots, boolean mayBeExpired, Instant now)
             throws IOException {
         if (roots.stream().noneMatch(root -> isSignedBy(shown, root)) || shown.getBasicConstraints() >= 0) {
-            throw new Untrusted("the certificate of " + name(shown) + " is not of this swarm");
+            throw new Untrusted("the certificate of " + name(shown) + " was not issued by this swarm");
         }
         Instant from = shown.getNotBefore().toInstant();
         Instant until = shown.getNotAfter().toInstant();
         if (now.isBefore(from)) {
-            throw new Untrusted("the certificate of " + name(shown) + " holds from " + from + " on, and it is " + now
-                    + " here: the clocks differ by " + hours(Duration.between(now, from))
-                    + " at the least. Set them right");
+            throw new Untrusted("the certificate of " + name(shown) + " is not valid before " + from
+                    + ", and the local time is " + now
+                    + ": the clocks differ by at least " + hours(Duration.between(now, from))
+                    + ". Synchronize them");
         }
         if (now.isAfter(until) && !mayBeExpired) {
             throw new Untrusted(
-                    "the certificate of " + name(shown) + " has expired on " + until + ", and it is " + now + " here");
+                    "the certificate of " + name(shown) + " expired at " + until + ", and the local time is " + now);
         }
         return Subject.of(shown);
     }
@@ -51,11 +54,14 @@ public final class Certificates {
         try {
             return RootAuthority.node(certificate.getPublicKey());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("the JDK does not provide SHA-256", e);
         }
     }
 
-    /** Whether the bytes are a certificate of this root for the same subject and key as the one that was shown. */
+    /**
+     * Returns whether {@code endorsement} is a certificate from this root CA with the same subject and key as the
+     * presented one.
+     */
     public static boolean endorses(byte[] endorsement, X509Certificate shown, X509Certificate root) {
         try {
             X509Certificate other = Pem.certificate(endorsement);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** What a node shows others, and whom it trusts: its key and certificate, and the swarm's roots. */
+/** A node's TLS credentials: its private key, its certificate, and the root CA certificates that it trusts. */
 public final class Credentials {
     private final PrivateKey key;
     private final X509Certificate certificate;
@@ -26,21 +26,21 @@ public final class Credentials {
     }
 
     /**
-     * Puts together what a node got for its request.
+     * Combines a node's key pair with the certificate that was issued for it.
      *
-     * @param roots as PEM
-     * @throws IOException if something is no certificate, or the certificate is for another key
+     * @param roots the trusted root CA certificates, in PEM format
+     * @throws IOException if a certificate is malformed, or was issued for a different key
      */
     public static Credentials of(KeyPair keys, byte[] certificate, Collection<String> roots)
             throws IOException, GeneralSecurityException {
         X509Certificate own = Pem.certificate(certificate);
         if (!own.getPublicKey().equals(keys.getPublic())) {
-            throw new Untrusted("the certificate is for another key");
+            throw new Untrusted("the certificate was issued for a different key");
         }
         return new Credentials(keys.getPrivate(), own, rootsOf(roots));
     }
 
-    /** With another certificate for the same key, and the same roots. */
+    /** Returns a copy with a new certificate for the same key. */
     public Credentials renew(X509Certificate other) throws IOException {
         return new Credentials(key, other, roots);
     }
@@ -55,7 +55,7 @@ public final class Credentials {
         return Certificates.keyDigest(certificate);
     }
 
-    /** With other roots, as the managers' state has them now. */
+    /** Returns a copy that trusts the given root CA certificates instead. */
     public Credentials trust(Collection<String> others) throws IOException {
         return new Credentials(key, certificate, rootsOf(others));
     }
@@ -68,18 +68,19 @@ public final class Credentials {
         return roots;
     }
 
-    /** Reads what {@link #toPem} gave. */
+    /** Parses the output of {@link #toPem}. */
     public static Credentials read(String pem) throws IOException {
         Pem.Content content = Pem.read(pem);
         List<X509Certificate> all = content.certificates();
         if (content.keys().size() != 1 || all.size() < 2) {
-            throw new IOException("a node's credentials are its key, its certificate and the swarm's roots");
+            throw new IOException(
+                    "invalid credentials: expected one private key, the node's certificate and at least one root CA certificate");
         }
         Keys.requirePair(content.keys().getFirst(), all.getFirst());
         return new Credentials(content.keys().getFirst(), all.getFirst(), all.subList(1, all.size()));
     }
 
-    /** All of it, also what is secret: for a file that is the node's alone. */
+    /** Encodes the credentials including the private key, for a file that only the node can read. */
     public String toPem() throws GeneralSecurityException {
         var text = new StringBuilder(Pem.of(key)).append(Pem.of(certificate));
         for (X509Certificate root : roots) {
@@ -104,22 +105,22 @@ public final class Credentials {
         return roots;
     }
 
-    /** Whether the node trusts what this root signs. */
+    /** Returns whether the node trusts this root CA. */
     public boolean trusts(RootAuthority root) {
         return roots.contains(root.certificate());
     }
 
-    /** Whether this root has signed the certificate. */
+    /** Returns whether this root CA issued the node's certificate. */
     public boolean isSignedBy(RootAuthority root) {
         return Certificates.isSignedBy(certificate, root.certificate());
     }
 
-    /** Whether another root signs by now, and is to replace the one that signed this certificate. */
+    /** Returns whether the certificate was issued by a root CA that is being rotated out. */
     public boolean isOfEarlierRoot() {
         return !Certificates.isSignedBy(certificate, roots.getLast());
     }
 
-    /** Whether it is time for a new certificate: half of this one's time is over. */
+    /** Returns whether the certificate is due for renewal, which it is after half of its validity period. */
     public boolean isDue(Instant now) {
         Instant from = certificate.getNotBefore().toInstant().plus(RootAuthority.BACKDATED);
         Instant until = certificate.getNotAfter().toInstant();

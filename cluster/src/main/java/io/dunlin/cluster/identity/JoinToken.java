@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a node joins a swarm with: {@code SWMTKN-1-<digest of the root certificate>-<secret>}. By the digest it knows the swarm before it trusts anybody, and by the secret
- * the swarm knows that it may come, and as what.
+ * A join token: {@code SWMTKN-1-<digest of the root certificate>-<secret>}. The digest lets a joining node authenticate
+ * the swarm. The secret lets the swarm authorize the node, and determines its role.
  */
 public final class JoinToken {
     static final int DIGEST_DIGITS = 50;
@@ -25,20 +25,20 @@ public final class JoinToken {
     }
 
     /**
-     * Reads a token as people paste it: space around it does not matter.
+     * Parses a token, ignoring surrounding white space.
      *
-     * @throws IllegalArgumentException if it is none. The message does not repeat it
+     * @throws IllegalArgumentException if the text is not a token. The message does not repeat the text
      */
     public static JoinToken parse(String text) {
         Matcher matcher = FORM.matcher(text.strip());
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
-                    "invalid join token: one begins with SWMTKN-1- and has 85 characters; \"swarm join-token worker\" prints it on a manager");
+                    "invalid join token: expected 85 characters starting with SWMTKN-1-; run \"swarm join-token worker\" on a manager to print it");
         }
         return new JoinToken(matcher.group(1), matcher.group(2));
     }
 
-    /** For those who are to join, and for no log. */
+    /** Returns the complete token including its secret, which must never be logged. */
     public String text() {
         return "SWMTKN-1-" + rootDigest + "-" + secret;
     }
@@ -47,7 +47,7 @@ public final class JoinToken {
         return rootDigest.equals(digest);
     }
 
-    /** Takes as long for any token. */
+    /** Compares two tokens in constant time. */
     private boolean isSame(JoinToken other) {
         return MessageDigest.isEqual(
                 text().getBytes(StandardCharsets.US_ASCII), other.text().getBytes(StandardCharsets.US_ASCII));
@@ -63,9 +63,9 @@ public final class JoinToken {
         return rootDigest.hashCode();
     }
 
-    /** Without the secret. */
+    /** Describes the token without its secret. */
     @Override
     public String toString() {
-        return "a token of the swarm with the root " + rootDigest;
+        return "join token for the root CA " + rootDigest;
     }
 }

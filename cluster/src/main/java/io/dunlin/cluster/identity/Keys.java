@@ -15,20 +15,23 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
-/** Key pairs of nodes and roots: ECDSA on the curve P-256. */
+/** Generates the key pairs of nodes and root CAs: ECDSA on the curve P-256. */
 public final class Keys {
     static final String SIGNATURE = "SHA256withECDSA";
 
     private Keys() {}
 
-    /** Makes a new pair. */
+    /** Generates a key pair. */
     public static KeyPair make(SecureRandom random) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), random);
         return generator.generateKeyPair();
     }
 
-    /** A flipped bit can leave a file that parses, and every handshake would then fail without a reason. */
+    /**
+     * Checks that a private key matches a certificate. A file with a flipped bit may still parse, and every handshake
+     * would then fail without a clear reason.
+     */
     static void requirePair(PrivateKey key, X509Certificate certificate) throws IOException {
         String mismatch = "the key does not belong to the certificate";
         try {
@@ -47,12 +50,12 @@ public final class Keys {
         }
     }
 
-    /** Asks for a certificate (PKCS #10, RFC 2986). Whoever signs it decides what it says. */
+    /** Creates a certificate signing request (PKCS #10, RFC 2986). The issuer chooses the subject. */
     public static byte[] request(KeyPair keys) throws GeneralSecurityException {
         return request(keys, new JcaContentSignerBuilder(SIGNATURE));
     }
 
-    /** Makes the same request, signed with this source of randomness. */
+    /** Creates a certificate signing request, using the given source of randomness for its signature. */
     public static byte[] request(KeyPair keys, SecureRandom random) throws GeneralSecurityException {
         return request(keys, new JcaContentSignerBuilder(SIGNATURE).setSecureRandom(random));
     }
@@ -63,7 +66,7 @@ public final class Keys {
                     .build(signer.build(keys.getPrivate()))
                     .getEncoded();
         } catch (IOException | OperatorCreationException e) {
-            throw new GeneralSecurityException("cannot ask for a certificate", e);
+            throw new GeneralSecurityException("cannot create a certificate signing request", e);
         }
     }
 }

@@ -17,7 +17,7 @@ import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 import org.bouncycastle.util.io.pem.PemWriter;
 
-/** Keys and certificates as text (RFC 7468). */
+/** Encodes and parses keys and certificates in PEM format (RFC 7468). */
 final class Pem {
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final String KEY = "PRIVATE KEY";
@@ -25,9 +25,9 @@ final class Pem {
     private Pem() {}
 
     /**
-     * What a text has.
+     * The objects in a PEM text.
      *
-     * @param keys those that sign with elliptic curves
+     * @param keys the elliptic-curve private keys
      */
     record Content(List<PrivateKey> keys, List<X509Certificate> certificates) {}
 
@@ -35,7 +35,7 @@ final class Pem {
         try {
             return text(new PemObject(CERTIFICATE, certificate.getEncoded()));
         } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("every certificate here was parsed from its encoding", e);
+            throw new IllegalStateException("cannot encode a certificate that was parsed from its encoding", e);
         }
     }
 
@@ -48,12 +48,16 @@ final class Pem {
         try (var writer = new PemWriter(text)) {
             writer.writeObject(object);
         } catch (IOException e) {
-            throw new IllegalStateException("a string takes everything", e);
+            throw new IllegalStateException("writing to a string cannot fail", e);
         }
         return text.toString();
     }
 
-    /** @throws IOException if something in it is neither. The message repeats nothing of it */
+    /**
+     * Parses a PEM text.
+     *
+     * @throws IOException if an object is neither a key nor a certificate. The message quotes nothing from the text
+     */
     static Content read(String text) throws IOException {
         var keys = new ArrayList<PrivateKey>();
         var certificates = new ArrayList<X509Certificate>();
@@ -67,7 +71,7 @@ final class Pem {
                 }
             }
         } catch (GeneralSecurityException | RuntimeException e) {
-            throw new IOException("it holds no certificates and keys as PEM has them");
+            throw new IOException("invalid PEM: expected certificates and private keys");
         }
         return new Content(List.copyOf(keys), List.copyOf(certificates));
     }

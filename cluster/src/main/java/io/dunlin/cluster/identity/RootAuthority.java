@@ -34,24 +34,25 @@ import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 
 /**
- * The swarm's root: it signs nodes' certificates, and its private key gives the tokens to join with. Each manager has it, and nobody else. The key never enters the log.
+ * The swarm's root CA. It issues node certificates, and the join tokens are derived from its private key. Only managers
+ * hold that key, and it never enters the Raft log.
  */
 public final class RootAuthority {
-    /** Clocks of hosts differ: a certificate that was just made has to hold on one that is behind. */
+    /** How far certificates are backdated, so that a new certificate is valid on a host whose clock is behind. */
     static final Duration BACKDATED = Duration.ofHours(1);
 
     private static final Duration OF_ROOT = Duration.ofDays(20 * 365);
 
-    /** For how long a node's certificate holds, unless the swarm says otherwise. */
+    /** The default validity period of a node certificate. */
     public static final Duration OF_NODE = Duration.ofDays(90);
 
-    private static final int SERIAL_BITS = 127; // RFC 5280 section 4.1.2.2: positive, and of 20 bytes at most
+    private static final int SERIAL_BITS = 127; // RFC 5280 section 4.1.2.2: positive, and at most 20 bytes
     private static final int SECRET_BYTES = 16;
 
-    /** What its successor's key is sealed with. */
+    /** The derivation label of the key that encrypts the successor's private key. */
     private static final String NEXT = "key of the next root";
 
-    /** Nodes still use the key before while they hear of the next. */
+    /** The number of gossip keys in use: nodes keep using the previous key until they receive the new one. */
     private static final int GOSSIP_KEYS = 2;
 
     private final PrivateKey key;
@@ -70,7 +71,7 @@ public final class RootAuthority {
         this.certificate = certificate;
     }
 
-    /** Makes a new root. */
+    /** Creates a root CA with a new key and a self-signed certificate. */
     public static RootAuthority create(String swarm, Instant now, SecureRandom random) throws GeneralSecurityException {
         KeyPair keys = Keys.make(random);
         var name = new X500Name("O=" + swarm + ",CN=swarm-ca");
@@ -78,32 +79,35 @@ public final class RootAuthority {
         return new RootAuthority(keys.getPrivate(), signed);
     }
 
-    /** Reads what {@link #toPem} gave. */
+    /** Parses the output of {@link #toPem}. */
     public static RootAuthority read(String pem) throws IOException {
         Pem.Content content = Pem.read(pem);
         List<PrivateKey> keys = content.keys();
         List<X509Certificate> certificates = content.certificates();
         if (keys.isEmpty() || keys.size() > 2 || certificates.size() != keys.size()) {
-            throw new IOException("a root is one certificate with its key");
+            throw new IOException("invalid root CA: expected one or two certificates, each with its private key");
         }
         for (int i = 0; i < keys.size(); i++) {
             Keys.requirePair(keys.get(i), certificates.get(i));
             if (!Certificates.isSignedBy(certificates.get(i), certificates.get(i))) {
-                throw new IOException("the root certificate's signature is wrong");
+                throw new IOException("the root CA certificate has an invalid signature");
             }
         }
         var root = new RootAuthority(keys.getFirst(), certificates.getFirst());
         return keys.size() == 1 ? root : root.withSuccessor(new RootAuthority(keys.getLast(), certificates.getLast()));
     }
 
-    /** All of it, with the private key and the successor: for managers' files, backups and other managers. */
+    /**
+     * Encodes the root CA including its private key and its successor, for a manager's files, a backup or another
+     * manager.
+     */
     public String toPem() throws GeneralSecurityException {
         return certificatePem
                 + Pem.of(key)
                 + (successor.isPresent() ? successor.get().toPem() : "");
     }
 
-    /** Without its key: for everybody. */
+    /** Returns the public certificate in PEM format. */
     public String certificatePem() {
         return certificatePem;
     }
@@ -112,7 +116,7 @@ public final class RootAuthority {
         return certificate;
     }
 
-    /** Whether that is this root's certificate, as {@link #certificatePem} gives it. */
+    /** Returns whether the PEM text equals this root CA's {@link #certificatePem}. */
     public boolean isOf(String pem) {
         return certificatePem.equals(pem);
     }
@@ -121,9 +125,9 @@ public final class RootAuthority {
         return Certificates.isSignedBy(shown, certificate);
     }
 
-    // ------------------------------------------------------------------ its successor
+    // ------------------------------------------------------------------ rotation
 
-    /** Returns the root that is to replace this one, during a rotation. */
+    /** Returns the root CA that replaces this one, during a rotation. */
     public Optional<RootAuthority> successor() {
         return successor;
     }
@@ -136,16 +140,19 @@ public final class RootAuthority {
         return new RootAuthority(key, certificate);
     }
 
-    /** Seals the next root's key as versions before format level 6 do. Whoever has this root's key can open it. */
+    /**
+     * Encrypts the next root CA's key as versions before format level 6 do. Anyone with this root CA's key can decrypt
+     * it.
+     */
     public String seal(RootAuthority next, SecureRandom random) throws GeneralSecurityException {
         return new Seal(derived(NEXT)).close("", next.key.getEncoded(), random);
     }
 
     /**
-     * Opens what {@link #seal} gave.
+     * Decrypts the output of {@link #seal}.
      *
-     * @param pem the next root's certificate
-     * @throws GeneralSecurityException if it was sealed by another root
+     * @param pem the certificate of the next root CA
+     * @throws GeneralSecurityException if a different root CA encrypted the key
      */
     public RootAuthority open(String pem, String sealedKey) throws IOException, GeneralSecurityException {
         var encoded = new PKCS8EncodedKeySpec(new Seal(derived(NEXT)).open("", sealedKey));
@@ -156,11 +163,11 @@ public final class RootAuthority {
     // ------------------------------------------------------------------ certificates
 
     /**
-     * Signs a node's request.
+     * Issues a node certificate.
      *
-     * @param request PKCS #10 (RFC 2986), of which the key counts alone
-     * @param life for how long the certificate is to hold
-     * @throws IOException if it is no request, or its sender does not have the key
+     * @param request a certificate signing request (PKCS #10, RFC 2986), of which only the public key is used
+     * @param life the validity period
+     * @throws IOException if the request is malformed or its signature is invalid
      */
     public X509Certificate sign(byte[] request, Subject subject, Instant now, Duration life, SecureRandom random)
             throws IOException, GeneralSecurityException {
@@ -175,7 +182,10 @@ public final class RootAuthority {
                 random);
     }
 
-    /** The id of the node that makes such a request first: of its key, so that one that asks again is the same node. */
+    /**
+     * Returns the id of the node that joins with this signing request. The id is the digest of the public key, so a
+     * retried join yields the same node.
+     */
     public static String node(byte[] request) throws IOException, GeneralSecurityException {
         return node(keyOf(request));
     }
@@ -193,9 +203,9 @@ public final class RootAuthority {
                 return asked;
             }
         } catch (OperatorCreationException | PKCSException | IOException | RuntimeException e) {
-            throw new IOException("not a signing request", e);
+            throw new IOException("malformed certificate signing request", e);
         }
-        throw new IOException("a signing request whose signature is wrong");
+        throw new IOException("the certificate signing request has an invalid signature");
     }
 
     private static X509Certificate sign(
@@ -224,28 +234,32 @@ public final class RootAuthority {
             return Pem.certificate(builder.build(new JcaContentSignerBuilder(Keys.SIGNATURE).build(by))
                     .getEncoded());
         } catch (IOException | OperatorCreationException e) {
-            throw new GeneralSecurityException("cannot sign", e);
+            throw new GeneralSecurityException("cannot sign the certificate", e);
         }
     }
 
     // ------------------------------------------------------------------ tokens
 
-    /** Digest of a root certificate, as tokens have it. */
+    /** Returns the digest of a root CA certificate, in the form used in join tokens. */
     static String digest(X509Certificate root) throws GeneralSecurityException {
         return Identifiers.text(
                 MessageDigest.getInstance("SHA-256").digest(root.getEncoded()), JoinToken.DIGEST_DIGITS);
     }
 
     /**
-     * The token that nodes join with. Managers have the same key, so each makes the same token, and none has to store it.
+     * Derives the join token of a role. All managers hold the same key, so each derives the same token and none stores
+     * it.
      *
-     * @param turns how often tokens of this role were made worthless
+     * @param turns the number of times that this role's token has been rotated
      */
     public JoinToken token(Role role, int turns) throws GeneralSecurityException {
         return token(certificate, "join token " + Subject.word(role) + " " + turns);
     }
 
-    /** Returns the token for the time in which this root replaces another, whose certificate managers still show. */
+    /**
+     * Derives the join token that is valid while this root CA replaces another, whose certificate the managers still
+     * present.
+     */
     public JoinToken interimToken(RootAuthority replaced, Role role, int turns) throws GeneralSecurityException {
         return token(replaced.certificate, "interim join token " + Subject.word(role) + " " + turns);
     }
@@ -256,9 +270,10 @@ public final class RootAuthority {
     }
 
     /**
-     * Keys that the swarm's nodes meet each other by, the newest first. They come of the root's key, as tokens do.
+     * Derives the gossip encryption keys from the root CA's key, newest first.
      *
-     * @param removals how many nodes were removed so far: each of them knows those of its time
+     * @param removals the number of nodes removed so far. Each removal rotates the key, because the removed node knows
+     *     the previous one
      */
     public List<byte[]> gossipKeys(int removals) throws GeneralSecurityException {
         var keys = new ArrayList<byte[]>();
@@ -268,7 +283,7 @@ public final class RootAuthority {
         return keys;
     }
 
-    /** Returns the seal for the key of the swarm's secrets. */
+    /** Returns the cipher that encrypts the key of the swarm's secrets. */
     public Seal secretsSeal() throws GeneralSecurityException {
         return new Seal(derived("key of secrets"));
     }

@@ -9,7 +9,10 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Turns bytes into text that only those can read who have the key: AES-256 in GCM (NIST SP 800-38D), with its nonce before it, by Base64. */
+/**
+ * Authenticated encryption with AES-256-GCM (NIST SP 800-38D). The output is the nonce followed by the ciphertext, in
+ * Base64.
+ */
 public final class Seal {
     public static final int KEY_BYTES = 32;
     private static final int NONCE_BYTES = 12;
@@ -17,7 +20,11 @@ public final class Seal {
 
     private final SecretKeySpec key;
 
-    /** @param key as of {@link #newKey} */
+    /**
+     * Creates the cipher.
+     *
+     * @param key a key from {@link #newKey}
+     */
     public Seal(byte[] key) {
         this.key = new SecretKeySpec(key, "AES");
     }
@@ -35,7 +42,10 @@ public final class Seal {
         return cipher;
     }
 
-    /** Encrypts bytes. They open under the same label alone, so that one text cannot take another one's place. */
+    /**
+     * Encrypts bytes. The label is authenticated as associated data, so that one ciphertext cannot be substituted for
+     * another.
+     */
     public String close(String label, byte[] plain, SecureRandom random) throws GeneralSecurityException {
         var nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
@@ -45,16 +55,16 @@ public final class Seal {
         return Base64.getEncoder().encodeToString(whole);
     }
 
-    /** Decrypts what {@link #close} gave. */
+    /** Decrypts the output of {@link #close}. */
     public byte[] open(String label, String text) throws GeneralSecurityException {
         byte[] whole;
         try {
             whole = Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException e) {
-            throw new GeneralSecurityException("no sealed text", e);
+            throw new GeneralSecurityException("invalid ciphertext: not Base64", e);
         }
         if (whole.length <= NONCE_BYTES) {
-            throw new GeneralSecurityException("no sealed text: it has " + whole.length + " bytes");
+            throw new GeneralSecurityException("invalid ciphertext: only " + whole.length + " bytes");
         }
         return cipher(Cipher.DECRYPT_MODE, Arrays.copyOf(whole, NONCE_BYTES), label)
                 .doFinal(whole, NONCE_BYTES, whole.length - NONCE_BYTES);

@@ -10,9 +10,9 @@ import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
 
 /**
- * The owner of a certificate, in the words that Docker uses: CN is the node, OU its role, O the swarm.
+ * The subject of a node certificate, laid out as in Docker: CN is the node id, OU its role and O the swarm id.
  *
- * @param role when the certificate was signed: what holds is what the managers' state says
+ * @param role the node's role when the certificate was issued; the cluster state is authoritative for its current role
  */
 public record Subject(String swarm, String node, Role role) {
     static String word(Role role) {
@@ -28,9 +28,9 @@ public record Subject(String swarm, String node, Role role) {
     }
 
     /**
-     * Reads it from a certificate whose signature was checked.
+     * Parses the subject of a certificate whose signature has been verified.
      *
-     * @throws IOException if it is no node's
+     * @throws IOException if it is not a node certificate
      */
     public static Subject of(X509Certificate certificate) throws IOException {
         try {
@@ -42,10 +42,9 @@ public record Subject(String swarm, String node, Role role) {
                     return new Subject(value(name, BCStyle.O), value(name, BCStyle.CN), role);
                 }
             }
-            throw new IOException("the certificate of " + name + " is no node's");
-        } catch (IllegalArgumentException
-                | IllegalStateException e) { // Bouncy Castle reads a text when it is asked for
-            throw new IOException("the certificate's name is no text", e);
+            throw new IOException("the certificate of " + name + " is not a node certificate");
+        } catch (IllegalArgumentException | IllegalStateException e) { // Bouncy Castle decodes strings lazily.
+            throw new IOException("the certificate has a malformed subject name", e);
         }
     }
 

@@ -21,15 +21,16 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * TLS 1.3 as the swarm uses it (RFC 8446). Who calls checks who answers. Who answers takes any certificate, or none, and looks at it afterwards
- * ({@link Certificates#check}): so it can say in words why it refuses, and those without one can ask for one.
+ * Configures TLS 1.3 (RFC 8446) for a swarm. The client verifies the server during the handshake. The server accepts
+ * any client certificate, or none, and validates it afterwards with {@link Certificates#check}. That lets it explain a
+ * rejection, and lets a node without a certificate request one.
  */
 public final class Tls {
     private static final char[] IN_MEMORY = "memory".toCharArray();
 
     private Tls() {}
 
-    /** Only this version, with a certificate from each side that has one. */
+    /** Returns parameters that allow only TLS 1.3 and request an optional client certificate. */
     public static SSLParameters parameters() {
         var parameters = new SSLParameters();
         parameters.setProtocols(new String[] {"TLSv1.3"});
@@ -37,22 +38,22 @@ public final class Tls {
         return parameters;
     }
 
-    /** Makes the context of a node that is part of the swarm. */
+    /** Creates the context of a swarm member. */
     public static SSLContext of(Credentials own, Clock clock) throws GeneralSecurityException, IOException {
         var store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         X509Certificate root = own.roots().stream()
                 .filter(each -> Certificates.isSignedBy(own.certificate(), each))
                 .findFirst()
-                .orElseThrow(() -> new Untrusted("no root of the swarm has signed this node's certificate"));
-        // With the root, as those who join know nothing but its digest
+                .orElseThrow(() -> new Untrusted("this node's certificate was not issued by a trusted root CA"));
+        // The chain includes the root CA certificate, because a joining node knows only its digest.
         store.setKeyEntry("node", own.key(), IN_MEMORY, new Certificate[] {own.certificate(), root});
         var keys = KeyManagerFactory.getInstance("PKIX");
         keys.init(store, IN_MEMORY);
         return context(keys.getKeyManagers(), new OfSwarm(shown -> requireManager(shown[0], own.roots(), clock)));
     }
 
-    /** Makes the context of a node that wants to join, and knows a token alone. */
+    /** Creates the context of a joining node, which has only a token. */
     public static SSLContext of(JoinToken token, Clock clock) throws GeneralSecurityException {
         return context(new KeyManager[0], new OfSwarm(shown -> {
             List<X509Certificate> roots = Arrays.asList(shown).subList(1, shown.length);
@@ -66,12 +67,12 @@ public final class Tls {
         }));
     }
 
-    /** A worker of the swarm could else take tokens and requests from those who trust it. */
+    /** Requires a manager's certificate. Otherwise a worker could pose as a manager and collect tokens and requests. */
     private static void requireManager(X509Certificate shown, List<X509Certificate> roots, Clock clock)
             throws IOException {
         Subject subject = Certificates.check(shown, roots, false, clock.instant());
         if (subject.role() != Role.MANAGER) {
-            throw new Untrusted("node " + subject.node() + " answers there, which is no manager of this swarm");
+            throw new Untrusted("the peer is node " + subject.node() + ", which is not a manager of this swarm");
         }
     }
 
@@ -81,13 +82,13 @@ public final class Tls {
         return context;
     }
 
-    /** Says whether a chain of certificates is a manager's. */
+    /** Verifies that a certificate chain belongs to a manager. */
     @FunctionalInterface
     private interface Check {
         void accept(X509Certificate[] chain) throws IOException, GeneralSecurityException;
     }
 
-    /** Nodes are known by their ids, so host names say nothing, and nobody outside has signed anything. */
+    /** Trusts only the swarm's root CAs. Host names are not verified, because nodes are identified by their ids. */
     private static final class OfSwarm extends X509ExtendedTrustManager {
         private final Check server;
 
@@ -116,7 +117,7 @@ public final class Tls {
             checkServerTrusted(chain, type);
         }
 
-        /** Looked at afterwards. */
+        /** Accepts any client certificate, which is validated after the handshake. */
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {}
 

@@ -2,7 +2,7 @@ package io.dunlin.cluster.identity;
 
 import java.io.IOException;
 
-/** Somebody is not who it has to be, or cannot show it. The message says why, for both sides. */
+/** Thrown when a peer cannot prove the required identity. The message gives the reason, and may be sent to the peer. */
 public final class Untrusted extends IOException {
     private static final long serialVersionUID = 1;
 

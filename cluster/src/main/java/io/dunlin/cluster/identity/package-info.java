@@ -1,4 +1,4 @@
-/** What tells the nodes of a swarm apart: root certificates, tokens to join with, and the certificates that nodes show each other. */
+/** The public key infrastructure of a swarm: the root CA, join tokens, node certificates and mutual TLS. */
 @NullMarked
 package io.dunlin.cluster.identity;
 

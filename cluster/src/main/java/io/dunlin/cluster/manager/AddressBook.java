@@ -10,45 +10,51 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Where managers are reached, as far as a node has heard. That is no part of what managers agree on, as a node that moves has to be found before anything can be agreed
- * with it. Each manager says of itself where it is; what it said last counts. Any thread.
+ * The addresses of the managers, as far as a node knows them. They are not part of the replicated state, because a
+ * manager whose address changes must be found before anything can be committed with it. Each manager announces its own
+ * address, and its latest announcement wins. Thread-safe.
  */
 public final class AddressBook {
-    /** A limit that no swarm reaches, former managers included. */
+    /** The maximum number of entries, which no swarm reaches even with its former managers. */
     private static final int MOST = 100;
 
-    private final Map<String, Place> places = new TreeMap<>(); // under this
+    private final Map<String, Place> places = new TreeMap<>(); // guarded by this
 
-    /** @param since when the manager came there, in milliseconds since 1970 by its own clock */
+    /**
+     * A manager's address.
+     *
+     * @param since when the manager first announced this address, in milliseconds since the epoch on its own clock
+     */
     private record Place(String host, int port, long since) {
         boolean isAt(String otherHost, int otherPort) {
             return host.equals(otherHost) && port == otherPort;
         }
 
         InetSocketAddress address() {
-            return new InetSocketAddress(host, port); // looks a name up anew each time
+            return new InetSocketAddress(host, port); // Resolves a host name on every call.
         }
     }
 
-    /** Enters a manager's own address. */
+    /** Records the local manager's own address. */
     public synchronized void put(String node, String host, int port, long nowMillis) {
         Place before = places.get(node);
         if (before == null || !before.isAt(host, port)) {
-            long since = before == null ? nowMillis : Math.max(nowMillis, before.since + 1); // its clock was set back
+            // Keeps the timestamp increasing if the clock was set back.
+            long since = before == null ? nowMillis : Math.max(nowMillis, before.since + 1);
             places.put(node, new Place(host, port, since));
         }
     }
 
     /**
-     * Enters the address at which this node has found another manager. The entry keeps its age, so it is not spread to other
-     * books, and the manager's own next announcement replaces it.
+     * Records the address at which this node has found another manager. The entry keeps its timestamp, so it does not
+     * propagate to other nodes, and that manager's next announcement replaces it.
      */
     synchronized void correct(String node, String host, int port) {
         Place before = places.get(node);
         places.put(node, new Place(host, port, before == null ? 0 : before.since));
     }
 
-    /** Adopts later entries from another node's book ({@link #toBytes}). */
+    /** Merges the newer entries of another node's address book, encoded by {@link #toBytes}. */
     synchronized void learn(ByteReader heard) {
         heard.all(in -> {
             String node = in.text();
@@ -59,27 +65,27 @@ public final class AddressBook {
         });
     }
 
-    /** Forgets nodes that are no managers. */
+    /** Removes the entries of nodes that are no longer managers. */
     synchronized void forget(Collection<String> nodes) {
         places.keySet().removeAll(nodes);
     }
 
-    /** Where a manager is reached; empty: nobody knows for now. */
+    /** Returns a manager's address; empty if it is unknown. */
     public synchronized Optional<InetSocketAddress> find(String node) {
         return Optional.ofNullable(places.get(node)).map(Place::address);
     }
 
-    /** Where managers are reached. */
+    /** Returns the addresses of all managers. */
     public synchronized List<InetSocketAddress> all() {
         return places.values().stream().map(Place::address).toList();
     }
 
-    /** The nodes that have an entry. */
+    /** Returns the ids of the nodes that have an entry. */
     synchronized List<String> nodes() {
         return List.copyOf(places.keySet());
     }
 
-    /** Where other managers are reached. */
+    /** Returns the addresses of all managers except the given one. */
     synchronized List<InetSocketAddress> others(String self) {
         return places.entrySet().stream()
                 .filter(each -> !each.getKey().equals(self))

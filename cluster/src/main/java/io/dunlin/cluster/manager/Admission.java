@@ -6,19 +6,19 @@ import io.dunlin.cluster.raft.Seat;
 import java.util.List;
 import java.util.Optional;
 
-/** What a node gets when it joins, or renews its certificate. */
+/** The response to a join or to a certificate renewal. */
 final class Admission {
     final byte[] certificate;
     final List<String> roots;
 
-    /** Addresses of the managers, as an {@link AddressBook} writes them. */
+    /** The addresses of the managers, encoded by {@link AddressBook}. */
     final byte[] managers;
 
     final Optional<Managing> managing;
 
-    /** What a manager gets beside it. */
+    /** The additional data that a manager receives. */
     static final class Managing {
-        /** With its key: as PEM, for the manager's files. */
+        /** The root CA including its private key, in PEM format, which the manager stores. */
         final String root;
 
         final Seat seat;

@@ -18,25 +18,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Asks nodes something. Nobody calls a node: each one waits at some manager for news, and gets the question with that. It brings the answer to the manager that asked. Any thread.
+ * Sends queries from a manager to the agents of nodes. Managers never connect to a node: each node long-polls some
+ * manager for its assignments, and receives the query with the response. The node then sends its answer to the manager
+ * that asked. Thread-safe.
  *
- * @param asked what has not been answered yet, by its number
+ * @param asked the unanswered queries, by query number
  */
 record AgentQueries(
         Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host, Map<Long, Asked> asked) {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    /** A node that was just told something is there again by then. */
+    /**
+     * The interval at which a query is resent. A node that has just received a response polls again within this time.
+     */
     private static final Duration AGAIN = Duration.ofMillis(500);
 
-    /** A question to a node. */
+    /** A query that awaits a node's answer. */
     record Asked(String node, CompletableFuture<byte[]> answer) {}
 
     AgentQueries(Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host) {
         this(consensus, watches, book, calls, host, new ConcurrentHashMap<>());
     }
 
-    /** @throws IOException if the node does not answer in time */
+    /**
+     * Sends a query to a node and waits for the answer.
+     *
+     * @throws IOException if the node does not answer in time
+     */
     byte[] ask(String self, String node, byte[] question, Duration limit) throws IOException {
         long number = host.random().nextLong();
         var answer = new CompletableFuture<byte[]>();
@@ -49,10 +57,10 @@ record AgentQueries(
                 try {
                     return answer.get(AGAIN.toMillis(), TimeUnit.MILLISECONDS);
                 } catch (TimeoutException e) {
-                    // it may have been on its way from one manager to another
+                    // The node may have been switching from one manager to another.
                 }
             }
-            throw new IOException("node " + node + " does not answer");
+            throw new IOException("node " + node + " did not respond in time");
         } catch (ExecutionException e) {
             throw new IOException(e);
         } catch (InterruptedException e) {
@@ -63,7 +71,7 @@ record AgentQueries(
         }
     }
 
-    /** Gives it to all managers, as the node may wait at any of them. */
+    /** Passes a query to all managers, because the node may be polling any of them. */
     private void send(String self, String node, byte[] errand) throws IOException {
         byte[] question = new ByteWriter()
                 .constant(RpcMethod.CARRY)
@@ -76,7 +84,7 @@ record AgentQueries(
                     try {
                         calls.call(manager, question, PATIENCE).end();
                     } catch (IOException e) {
-                        // the node is then at another one
+                        // If this manager is unreachable, the node polls another one.
                     }
                 });
             }
@@ -84,12 +92,14 @@ record AgentQueries(
         }
     }
 
-    /** Has a node get an errand with its next news, if it waits here. */
+    /** Delivers a query with the node's next assignments, if the node is polling this manager. */
     void carry(String node, byte[] errand) throws IOException {
         var _ = consensus.readNow(_ -> watches.carry(node, errand));
     }
 
-    /** Takes an answer; returns whether this manager has asked that node. */
+    /**
+     * Completes a pending query with a node's answer. Returns false if this manager has no such query for that node.
+     */
     boolean take(String node, ByteReader in) {
         Asked open = asked.get(in.number());
         return open != null && open.node().equals(node) && open.answer().complete(in.raw());

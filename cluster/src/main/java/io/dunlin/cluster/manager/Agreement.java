@@ -10,51 +10,55 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** What managers agree on, as one of them has it, and how it is changed. Any thread. */
+/** One manager's access to the replicated cluster state: local reads, and changes through Raft. Thread-safe. */
 public interface Agreement {
-    /** Looks at this manager's copy, which may be behind the leader's. */
+    /** Reads this manager's replica, which may lag behind the leader's. */
     <T> T read(Function<ClusterState, T> question) throws IOException;
 
     /**
-     * Returns once this manager has everything again that it had before it started. Where too few managers are there to say what of that counts, it returns after a
-     * moment, with what it has.
+     * Waits until this manager has applied every log entry that it had stored before it started. Without a quorum to
+     * confirm which entries are committed, it returns after a short timeout.
      */
     void catchUp() throws IOException;
 
-    /** Waits for something that was decided: this manager may be a moment behind the one that leads. */
+    /** Waits until a committed change is visible in this manager's replica, which may lag behind the leader's. */
     <T> T find(Function<ClusterState, Optional<T>> question) throws IOException;
 
     /**
-     * Has something changed.
+     * Commits a command through Raft and returns its outcome.
      *
-     * @throws io.dunlin.cluster.rpc.Refused if nothing can be decided
+     * @throws io.dunlin.cluster.rpc.Refused if there is no quorum
      */
     Outcome change(Command command) throws IOException;
 
-    /** The node whose manager leads, as far as this one knows. */
+    /** Returns the id of the Raft leader's node, as far as this manager knows. */
     Optional<String> leader();
 
-    /** Whether a failure, such as a full disk, keeps this manager from voting and committing. Meanwhile its state can be read, but may be stale. */
+    /**
+     * Returns whether a failure, such as a full disk, keeps this manager from voting and committing. Its state can
+     * still be read, but may be stale.
+     */
     default boolean isStopped() {
         return false;
     }
 
     /**
-     * Looks for signs of life of nodes that gossip misses: each manager has them ask again. Takes half a second.
+     * Probes nodes that gossip reports down: every manager makes them poll again. Blocks for up to half a second.
      *
-     * @return those of the nodes that some manager hears
+     * @return the ids of the nodes that are in contact with some manager
      */
     Set<String> heard(Set<String> nodes) throws IOException;
 
     /**
-     * Asks a node something that it alone knows. What it is asked and what it answers is between those two: {@link SwarmPart#answer}.
+     * Sends a query to a node's agent. The query and the answer are opaque to the managers; see
+     * {@link SwarmPart#answer}.
      *
-     * @param node its id
-     * @throws IOException if it does not answer in time
+     * @param node the node's id
+     * @throws IOException if the node does not answer in time
      */
     byte[] ask(String node, byte[] question, Duration limit) throws IOException;
 
-    /** The nodes of other managers that this one does not hear. */
+    /** Returns the node ids of the managers that this manager cannot reach. */
     Collection<String> silent();
 
     /** Encrypts the content of a secret for a {@link io.dunlin.cluster.state.SecretEntry} of this name. */

@@ -60,7 +60,8 @@ final class AllocationCache {
                 : Optional.empty();
     }
 
-    @SuppressWarnings("ReferenceEquality") // installing a snapshot replaces the state, and restarts its counter
+    // Installing a snapshot replaces the state object and resets its change counter.
+    @SuppressWarnings("ReferenceEquality")
     private void advanceTo(ClusterState state) {
         if (state == seen && state.changes() == seenChanges) {
             return;
@@ -103,7 +104,10 @@ final class AllocationCache {
         return entries;
     }
 
-    /** Tasks that are shutting down count too, because their connections are still draining. */
+    /**
+     * Returns the service names by network id and node id. Tasks that are shutting down count too, because their
+     * connections are still draining.
+     */
     private Map<String, Map<String, Set<String>>> tasks(ClusterState state) {
         if (tasks == null) {
             Map<String, ServiceEntry> services =

@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a node has received from the managers. This is no record, because a record's text would show the keys.
- *
+ * The state that the managers send to one node. This class is not a record, because a record's {@code toString} would
+ * reveal the keys.
  * <pre>
  * index (8) │ view │ gossip keys │ optional: allocations
  * </pre>
  *
- * <p>Nodes of version 0.2.0 expect the end after the keys, so only nodes that ask for allocations get them. An update
- * with allocations leaves out the view and the shards that the node has already.
+ * <p>Nodes of version 0.2.0 expect the message to end after the keys, so allocations are sent only to nodes that
+ * request them. An update with allocations omits the view and the shards that the node already has.
  */
 public final class Assignments {
     private static final int VIEW_DIGEST_BYTES = 32;
@@ -47,7 +47,7 @@ public final class Assignments {
         return new Assignments(index, view, gossipKeys, others);
     }
 
-    /** The index in the managers' log up to which this is what was decided. */
+    /** Returns the Raft log index that these assignments reflect. */
     long index() {
         return index;
     }
@@ -56,7 +56,7 @@ public final class Assignments {
         return view;
     }
 
-    /** Returns gossip's keys, the newest first. Each removal of a node makes a new one. */
+    /** Returns the gossip encryption keys, newest first. Each removal of a node rotates the key. */
     public List<byte[]> gossipKeys() {
         return gossipKeys.stream().map(byte[]::clone).toList();
     }
@@ -72,8 +72,9 @@ public final class Assignments {
     }
 
     /**
-     * Returns the view's digest, followed by those of the shards. A manager of version 0.2.0 never finds the longer
-     * form equal to its own, and answers at once without allocations. So a node cannot keep a list that nobody updates.
+     * Returns the view's digest, followed by the digests of the shards. A manager of version 0.2.0 never finds this
+     * longer form equal to its own, and responds at once without allocations. So a node cannot keep allocations that no
+     * manager updates.
      */
     static byte[] digest(NodeView view, Optional<List<NetworkAllocations>> allocations) {
         var out = new ByteWriter().bytes(view.digest());
@@ -86,16 +87,16 @@ public final class Assignments {
         return all.stream().flatMap(network -> network.shards().stream()).toList();
     }
 
-    /** Returns the complete form, which a node stores. */
+    /** Returns the complete encoding, which a node stores. */
     byte[] toBytes() {
         return toBytes(new byte[0]);
     }
 
     /**
-     * Returns the update for a node.
+     * Encodes an update for a node.
      *
-     * @param known the {@link #digest()} of what the node has; empty if it has nothing
-     * @throws MalformedBytes if that is no digest
+     * @param known the {@link #digest()} of the node's current assignments; empty if it has none
+     * @throws MalformedBytes if {@code known} is not a digest
      */
     byte[] toBytes(byte[] known) {
         boolean isDelta = allocations.isPresent() && known.length > VIEW_DIGEST_BYTES;
@@ -113,9 +114,9 @@ public final class Assignments {
     }
 
     /**
-     * Reads what {@link #toBytes()} gave.
+     * Parses the output of {@link #toBytes()}.
      *
-     * @throws MalformedBytes if these are no news, or those of a later version
+     * @throws MalformedBytes if the bytes are malformed, or were written by a later version
      */
     static Assignments read(byte[] bytes) {
         return read(bytes, Optional.empty());
@@ -124,8 +125,8 @@ public final class Assignments {
     /**
      * Applies an update.
      *
-     * @param before the news whose digest the update was made for
-     * @throws MalformedBytes if this is no update of them, or one of a later version
+     * @param before the assignments whose digest the update was computed against
+     * @throws MalformedBytes if the update does not apply to them, or was written by a later version
      */
     static Assignments read(byte[] update, Optional<Assignments> before) {
         var in = new ByteReader(update);

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks, for each RPC on one connection, that the caller has the role which the RPC declares. A connection outlives
- * demotions, removals and root CA rotations, so nothing but the certificate's signature is checked only once.
+ * demotions, removals and root CA rotations, so only the certificate's signature check is cached.
  *
- * <p>A {@link Refused} is final for the caller. Any other {@link IOException} closes the connection, and the caller tries
- * again or asks another manager: that is the answer wherever this manager may be behind. Not thread-safe.
+ * <p>A {@link Refused} is final for the caller. Any other {@link IOException} closes the connection, and the caller
+ * retries or tries another manager: that is the response wherever this manager's state may be stale. Not thread-safe.
  */
 final class Authorizer {
     private final Agreement swarm;
@@ -33,7 +33,11 @@ final class Authorizer {
     private final Clock clock;
     private @Nullable Verified verified;
 
-    /** @param key the digest of the caller's public key */
+    /**
+     * A caller whose certificate has been verified against the given root CAs.
+     *
+     * @param key the digest of the caller's public key
+     */
     private record Verified(Subject subject, String key, List<X509Certificate> roots) {}
 
     Authorizer(Agreement swarm, Consensus consensus, Identity identity, Roots roots, Clock clock) {
@@ -55,7 +59,7 @@ final class Authorizer {
         }
     }
 
-    /** Returns whom a valid certificate names. That alone permits nothing. */
+    /** Returns the subject of a valid certificate. A valid certificate does not by itself authorize anything. */
     Subject subject(Optional<X509Certificate> shown) throws IOException {
         return caller(shown).subject();
     }
@@ -70,7 +74,7 @@ final class Authorizer {
             verified = now;
             return now;
         } catch (Refused e) {
-            if (before != null) { // the caller connects again, with the certificate that it has now
+            if (before != null) { // The caller reconnects with its current certificate.
                 throw new IOException("the certificate of this connection is no longer trusted", e);
             }
             throw e;
@@ -79,7 +83,7 @@ final class Authorizer {
 
     private Verified verify(Optional<X509Certificate> shown, boolean mayBeExpired) throws IOException {
         if (shown.isEmpty()) {
-            throw new Refused("only nodes of this swarm may ask for that, and this one shows no certificate");
+            throw new Refused("this request requires a certificate of this swarm, and the caller presented none");
         }
         List<X509Certificate> trusted = identity.roots();
         try {
@@ -112,8 +116,9 @@ final class Authorizer {
                 .filter(entry -> state.nodeKeys().accepts(entry, caller.key()))
                 .isPresent())) {
             requireNotRemoved(node);
-            throw new Refused("the certificate of node " + node + " is for a key that the swarm does not know as"
-                    + " that node's: run \"swarm leave --force\" there, and join again");
+            throw new Refused("the certificate of node " + node
+                    + " does not match the key that the swarm has recorded for that node:"
+                    + " run \"swarm leave --force\" there, and join again");
         }
     }
 
@@ -123,14 +128,20 @@ final class Authorizer {
         }
     }
 
-    /** A manager that restarts during a rotation knows of it from its disk, before it has replayed its log. */
+    /**
+     * Returns whether the caller's key is acceptable without consulting the state. A manager that restarts during a
+     * rotation knows of the rotation from its disk before it has replayed its log.
+     */
     private boolean hasOwnKey(Verified caller) {
         NodeKeys keys = roots.nodeKeys();
         return keys.owns(caller.subject().node(), caller.key())
                 || !keys.isEnforced() && roots.inUse().successor().isEmpty();
     }
 
-    /** Requires both: a certificate outlives a demotion, and this manager's state may be older than one. */
+    /**
+     * Requires the manager role in both the certificate and the state: a certificate outlives a demotion, and this
+     * manager's state may not reflect a demotion yet.
+     */
     void requireManager(Optional<X509Certificate> shown) throws IOException {
         Verified caller = caller(shown);
         requireNode(caller);
@@ -145,17 +156,16 @@ final class Authorizer {
     }
 
     private static IOException notAManager(Verified caller) {
-        return new IOException("node " + caller.subject().node() + " is no manager");
+        return new IOException("node " + caller.subject().node() + " is not a manager");
     }
 
     /**
      * Accepts a manager's certificate from:
-     *
      * <ol>
-     *   <li>a member of Raft, even a demoted or removed one, because its vote may be needed to remove it;
-     *   <li>a manager by the state, which Raft is about to add;
-     *   <li>a holder of the newest root CA key, if this manager follows no other leader. It may be new, or have missed
-     *       the promotion of the node that leads now.
+     *   <li>a Raft member, even a demoted or removed one, because its vote may be needed to remove it;
+     *   <li>a manager in the cluster state, which Raft is about to add;
+     *   <li>a holder of the newest root CA key, if this manager follows no other leader. This manager may be new, or
+     *       may have missed the promotion of the current leader.
      * </ol>
      */
     private void requireRaftPeer(Verified caller, X509Certificate shown, RpcMethod call, byte[] request)
@@ -179,7 +189,10 @@ final class Authorizer {
         }
     }
 
-    /** During a rotation managers show certificates of the old root, and add one of the new root to their messages. */
+    /**
+     * Returns whether the caller holds the newest root CA key. During a rotation managers present certificates from the
+     * old root CA, and attach one from the new root CA to their messages.
+     */
     private boolean holdsNewestRoot(X509Certificate shown, RpcMethod call, byte[] request) throws IOException {
         Optional<RootAuthority> next = roots.inUse().successor();
         if (next.isEmpty() && !roots.nodeKeys().isEnforced()) {

@@ -19,10 +19,10 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * All that a swarm is, for a file: the root with its key, and what managers agreed on. Whoever has it can let nodes in. No record, as its text would have the key.
- *
+ * A backup of a swarm: the root CA with its private key, and the cluster state. Anyone who has it can admit nodes. This
+ * class is not a record, because a record's {@code toString} would reveal the key.
  * <pre>
- * "dunlin swarm" │ version │ root, as PEM │ index in the managers' log │ state │ SHA-256 of all that (since version 2)
+ * "dunlin swarm" │ version │ root CA (PEM) │ Raft log index │ state │ SHA-256 of the preceding bytes (since version 2)
  * </pre>
  */
 public final class Backup {
@@ -31,7 +31,10 @@ public final class Backup {
     private static final int VERSION = 2;
     private static final int MAX_ROOT_BYTES = 64 << 10;
 
-    /** A restore holds the state about this many times: as read, parsed, and encoded again for the snapshot. */
+    /**
+     * The approximate number of copies of the state in memory during a restore: as read, as parsed, and as encoded for
+     * the snapshot.
+     */
     private static final int COPIES_OF_STATE = 6;
 
     private final String root;
@@ -56,11 +59,12 @@ public final class Backup {
         try {
             return ClusterState.read(state);
         } catch (MalformedBytes e) {
-            throw new IOException("the backup's state is damaged, or of a later version: " + e.getMessage(), e);
+            throw new IOException(
+                    "the state in the backup is damaged, or was written by a later version: " + e.getMessage(), e);
         }
     }
 
-    /** Writes the backup. Only its owner may read the file. */
+    /** Encodes the backup. The result contains a private key, so only its owner may read the file. */
     public byte[] toBytes() {
         ByteWriter out = new ByteWriter()
                 .bytes(MAGIC)
@@ -72,18 +76,18 @@ public final class Backup {
     }
 
     /**
-     * Reads what {@link #toBytes} gave.
+     * Parses the output of {@link #toBytes}.
      *
-     * @throws IOException if these are no backup, a damaged one, or one of a later version
+     * @throws IOException if the bytes are not a backup, are damaged, or were written by a later version
      */
     public static Backup read(byte[] bytes) throws IOException {
         return read(new ByteArrayInputStream(bytes), bytes.length);
     }
 
     /**
-     * Reads a backup file. Any other file is refused from its first bytes, however large it is.
+     * Reads a backup file. Any other file is rejected after its first bytes, however large it is.
      *
-     * @throws IOException if it is no backup, a damaged one, or one of a later version
+     * @throws IOException if the file is not a backup, is damaged, or was written by a later version
      */
     public static Backup read(Path file) throws IOException {
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
@@ -100,11 +104,11 @@ public final class Backup {
         var in = new DataInputStream(new DigestInputStream(source, digest));
         try {
             if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
-                throw damaged("it does not start as a backup does");
+                throw damaged("the backup header is missing");
             }
             int version = in.readInt();
             if (version != VERSION && version != VERSION_WITHOUT_CHECKSUM) {
-                throw new IOException("a backup of version " + version + ", or a damaged one: this program knows "
+                throw new IOException("unsupported or damaged backup version " + version + ": expected "
                         + VERSION_WITHOUT_CHECKSUM + " to " + VERSION);
             }
             int checksumBytes = version == VERSION ? digest.getDigestLength() : 0;
@@ -146,14 +150,14 @@ public final class Backup {
     }
 
     private static IOException damaged(String finding) {
-        return new IOException("no backup of a swarm, or a damaged one: " + finding);
+        return new IOException("not a swarm backup, or a damaged one: " + finding);
     }
 
     private static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("the JDK does not provide SHA-256", e);
         }
     }
 }

@@ -4,16 +4,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Finds nodes that run twice, as where one's disk was copied: two processes ask in turn then, while after a restart the earlier one never asks again. For the thread that the
- * state belongs to.
+ * Detects a node that runs twice, for example because its disk was cloned. Two clones poll alternately, whereas after a
+ * restart the earlier process never polls again. Not thread-safe: confined to the manager's thread.
  */
 final class CloneDetector {
-    /** A question of an earlier life may arrive late once. Two processes come back again and again. */
+    /**
+     * The number of alternations that prove a clone. A request of an earlier process may arrive late once, but clones
+     * keep alternating.
+     */
     private static final int RETURNS = 3;
 
     private final Map<String, Pair> byNode = new HashMap<>();
 
-    /** The last two lives of a node. */
+    /** The two most recent incarnations of a node. */
     private static final class Pair {
         private final long first;
         private final long second;
@@ -28,10 +31,10 @@ final class CloneDetector {
     }
 
     /**
-     * Takes note of a question.
+     * Records a poll.
      *
-     * @param life a number that each process chooses at random
-     * @return whether another process with the node's files was there earlier, and still is
+     * @param life the incarnation, a number that each process chooses at random
+     * @return whether the caller is a clone of an earlier process that is still running
      */
     boolean isCopy(String node, long life) {
         Pair pair = byNode.computeIfAbsent(node, _ -> new Pair(life, life));

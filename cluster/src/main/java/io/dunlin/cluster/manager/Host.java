@@ -11,25 +11,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * What a host gives to the part of a swarm that runs on it.
+ * The clocks, sleep function and source of randomness of a swarm node, which tests can replace.
  *
- * @param clock the host's, which people set
- * @param nanoClock one that nobody sets
- * @param pause lets time pass
+ * @param clock the wall clock, which may jump
+ * @param nanoClock a monotonic clock, in nanoseconds
+ * @param pause the function that sleeps
  */
 public record Host(Clock clock, LongSupplier nanoClock, Pause pause, SecureRandom random) {
-    /** Lets time pass. */
+    /** Blocks the calling thread for a duration. */
     @FunctionalInterface
     public interface Pause {
         void sleep(Duration time) throws InterruptedException;
     }
 
-    /** Returns the host that this program runs on. */
+    /** Returns a host that uses the JVM's monotonic clock and real sleeps. */
     public static Host of(Clock clock, SecureRandom random) {
         return new Host(clock, System::nanoTime, Thread::sleep, random);
     }
 
-    /** Returns when a time that begins now will be over: see {@link #isOver}. */
+    /** Returns the deadline that lies the given duration from now, for {@link #isOver}. */
     long end(Duration time) {
         return nanoClock.getAsLong() + time.toNanos();
     }
@@ -38,20 +38,21 @@ public record Host(Clock clock, LongSupplier nanoClock, Pause pause, SecureRando
         return nanoClock.getAsLong() - end > 0;
     }
 
-    /** Waits before something is tried again. */
+    /** Sleeps, and converts an interrupt to an {@link InterruptedIOException}. */
     public void pause(Duration time) throws InterruptedIOException {
         try {
             pause.sleep(time);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted: whether it was done is open");
+            throw new InterruptedIOException("interrupted: the operation may or may not have taken effect");
         }
     }
 
     /**
-     * Makes a clock that nobody sets: where the host's jumps, managers would think that their leader is gone.
+     * Returns a monotonic {@link Clock}. If Raft used the wall clock, a jump would make managers believe that their
+     * leader had failed.
      *
-     * @param speed how many of its seconds pass in one
+     * @param speed the number of seconds that the returned clock advances per real second
      */
     Clock steady(int speed) {
         long begin = clock.millis();

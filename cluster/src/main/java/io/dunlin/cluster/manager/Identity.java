@@ -18,8 +18,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A manager's certificate and the roots that it trusts. It holds the root CA's key, so it renews the certificate itself:
- * when that is due, and when another root comes into use. Its own key never changes. Thread-safe.
+ * A manager's certificate and the root CAs that it trusts. A manager holds the root CA's key, so it renews its own
+ * certificate when that is due or when the root CA changes. Its private key never changes. Thread-safe.
  */
 final class Identity {
     private static final String FILE = "credentials.pem";
@@ -53,13 +53,16 @@ final class Identity {
         store();
     }
 
-    /** As its file has it. */
+    /** Reads the credentials from the manager's files. */
     static Credentials read(ManagerFiles files) throws IOException {
         byte[] pem = files.read(FILE).orElseThrow(() -> new IOException(FILE + " is missing"));
         return Credentials.read(new String(pem, StandardCharsets.US_ASCII));
     }
 
-    /** Writes the file if it is out of date. Changes take effect before that, so that a full disk delays none. */
+    /**
+     * Writes the file if it is out of date. Changes take effect before they are stored, so that a full disk does not
+     * delay them.
+     */
     synchronized void store() throws IOException, GeneralSecurityException {
         if (!isStored) {
             files.replace(FILE, own.toPem().getBytes(StandardCharsets.US_ASCII));
@@ -67,7 +70,9 @@ final class Identity {
         }
     }
 
-    /** Switches to these credentials, with a new certificate if theirs is due or not of the root in use. */
+    /**
+     * Switches to these credentials, and renews the certificate if it is due or was not issued by the active root CA.
+     */
     private void use(Credentials wanted) {
         RootAuthority root = roots.inUse();
         try {
@@ -89,7 +94,7 @@ final class Identity {
         try {
             store();
         } catch (IOException | GeneralSecurityException e) {
-            // RootRotation tries again, and reports it.
+            // RootRotation retries the write and reports the failure.
         }
     }
 
@@ -98,13 +103,16 @@ final class Identity {
                 Keys.request(own.keys(), random), own.subject(), clock.instant(), roots.certificateLife(), random);
     }
 
-    /** For the next connection. */
+    /** Returns the TLS context for a new connection, after renewing the certificate if necessary. */
     synchronized SSLContext tls() {
         use(own);
         return tls;
     }
 
-    /** Trusts the roots that the swarm trusts, as PEM. It never goes back to earlier ones while the log is replayed. */
+    /**
+     * Adopts the root CA certificates of the cluster state, given in PEM format. Earlier ones that reappear during log
+     * replay are ignored.
+     */
     synchronized void trust(List<String> now) {
         if (now.isEmpty() || now.equals(lastTrusted) || !roots.inUse().isOf(now.getFirst())) {
             return;
@@ -117,11 +125,14 @@ final class Identity {
                 use(next);
             }
         } catch (IOException e) {
-            throw new IllegalStateException("the state has a root that is not a certificate", e);
+            throw new IllegalStateException("the cluster state contains a malformed root CA certificate", e);
         }
     }
 
-    /** Returns a certificate of the next root for this manager's key. It proves to others that it holds that root. */
+    /**
+     * Returns a certificate from the next root CA for this manager's key, which proves to other managers that it holds
+     * that root CA's key.
+     */
     synchronized Optional<byte[]> endorsement() {
         Optional<RootAuthority> next = roots.inUse().successor();
         if (next.isPresent() && !next.get().equals(endorser)) {

@@ -19,18 +19,19 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 
-/** How a node comes into a swarm. */
+/** The client side of the RPCs that join a swarm and renew a certificate. */
 public final class Joining {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private Joining() {}
 
     /**
-     * Joins with a token. It may be called again with the same keys, if nobody heard the answer: the node is in the swarm once.
+     * Joins a swarm with a token. The call is idempotent for the same key pair, so it can be retried if the response
+     * was lost.
      *
-     * @param manager any of them
-     * @throws io.dunlin.cluster.rpc.Refused if the token does not hold
-     * @throws io.dunlin.cluster.identity.Untrusted if who answers there is not of the token's swarm
+     * @param manager the address of any manager
+     * @throws io.dunlin.cluster.rpc.Refused if the token is invalid
+     * @throws io.dunlin.cluster.identity.Untrusted if the peer does not belong to the token's swarm
      */
     public static Member join(JoinToken token, InetSocketAddress manager, String name, KeyPair keys, Clock clock)
             throws IOException {
@@ -44,11 +45,11 @@ public final class Joining {
                     .toBytes();
             return member(keys, link.call(question, PATIENCE));
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot join", e);
+            throw new IOException("cannot join the swarm", e);
         }
     }
 
-    /** Gets another certificate for a node of the swarm, for the same key, also if its own has expired. */
+    /** Renews a node's certificate for the same key, even if the current one has expired. */
     public static Member renew(Credentials own, InetSocketAddress manager, SecureRandom random, Clock clock)
             throws IOException {
         try (Link link = Link.connect(manager, Tls.of(own, clock), PATIENCE)) {
@@ -69,13 +70,17 @@ public final class Joining {
                 Credentials.of(keys, admission.certificate, admission.roots), admission.managers, admission.managing);
     }
 
-    /** A node that was let in. */
+    /** A node that the swarm has admitted. */
     public static final class Member {
         private final Credentials credentials;
         private final byte[] managers;
         private final Optional<Admission.Managing> managing;
 
-        /** @param managers their addresses, as an {@link AddressBook} writes them */
+        /**
+         * Creates the result of a join or a renewal.
+         *
+         * @param managers the addresses of the managers, encoded by {@link AddressBook}
+         */
         Member(Credentials credentials, byte[] managers, Optional<Admission.Managing> managing) {
             this.credentials = credentials;
             this.managers = managers;
@@ -86,17 +91,17 @@ public final class Joining {
             return credentials;
         }
 
-        /** Whether it is a manager, and has to {@linkplain #manage begin}. */
+        /** Returns whether the node has the manager role and must {@linkplain #manage start a manager}. */
         public boolean isManager() {
             return managing.isPresent();
         }
 
-        /** Enters the managers' addresses into a book. */
+        /** Adds the managers' addresses to an address book. */
         void tell(AddressBook book) {
             book.learn(new ByteReader(managers));
         }
 
-        /** Begins to manage. */
+        /** Starts this node's manager. */
         public Manager manage(Manager.Setup setup) throws IOException {
             tell(setup.book());
             Admission.Managing seat = managing.orElseThrow(() -> new IllegalStateException("this node is a worker"));

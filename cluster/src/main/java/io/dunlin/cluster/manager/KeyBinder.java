@@ -6,8 +6,9 @@ import io.dunlin.cluster.state.NodeKeys;
 import java.io.IOException;
 
 /**
- * Records the keys that do not follow from a node's id in the state's {@link NodeKeys}. It does so as early as it can,
- * because a node that is offline during the first root CA rotation can be recognized by nothing else.
+ * Records in the state's {@link NodeKeys} the keys that cannot be derived from a node's id. It does so as early as
+ * possible, because a node that is offline during the first root CA rotation can be recognized only by its recorded
+ * key.
  */
 record KeyBinder(Agreement swarm) {
     /**
@@ -26,7 +27,10 @@ record KeyBinder(Agreement swarm) {
         Manager.require(swarm.change(new Command.BindKey(node, shown, key)));
     }
 
-    /** A node of an earlier version is trusted on first use, so even its original key has to be recorded. */
+    /**
+     * Returns whether the key must be recorded. A node of an earlier version is trusted on first use, so even its
+     * original key is recorded.
+     */
     private static boolean isNeeded(ClusterState state, String node, String key) {
         return !state.nodeKeys().isRecorded(node, key)
                 && state.node(node)
@@ -34,7 +38,10 @@ record KeyBinder(Agreement swarm) {
                         .isPresent();
     }
 
-    /** Raising the level waits for the workers too, so that any of them can be promoted during a rolling upgrade. */
+    /**
+     * Returns whether the format level allows recording keys, or can be raised. Raising it also waits for the workers,
+     * so that any of them can be promoted during a rolling upgrade.
+     */
     private static boolean isPossible(ClusterState state) {
         return state.level() >= ClusterState.OF_NODE_KEYS
                 || state.nodes().stream().allMatch(node -> node.level() >= ClusterState.OF_NODE_KEYS);

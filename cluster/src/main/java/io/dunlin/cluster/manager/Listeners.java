@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** Passes news on to everybody who listens. Any thread. */
+/** Forwards new assignments to all registered listeners. Thread-safe. */
 final class Listeners implements Consumer<Assignments> {
     private final List<Consumer<Assignments>> all = new CopyOnWriteArrayList<>();
 

@@ -17,30 +17,34 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
- * Finds out whether managers hear nodes that gossip misses. A node always waits at some manager for news. Once it is answered it asks again, at whichever manager: so all of them look at the
- * same time. Any thread.
+ * Checks whether the managers are in contact with nodes that gossip reports down. A live node always long-polls some
+ * manager, and polls again as soon as it gets a response. Its next poll may go to any manager, so all managers probe at
+ * the same time. Thread-safe.
  *
- * @param book where the other managers are
- * @param counts how often nodes had asked when they were last looked for
+ * @param book the addresses of the other managers
+ * @param counts each node's poll count at its previous probe
  */
 record LivenessCheck(
         Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host, Map<String, Count> counts) {
-    /** The time that a node takes to ask again. */
+    /** The time that a live node needs to poll again. */
     private static final Duration MOMENT = Duration.ofMillis(250);
 
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    /** A node whose disk is slow asks between two looks. What it asked since the last one counts, if that was so short ago. */
+    /**
+     * A poll since the previous probe also counts if that probe is at most this old, in nanoseconds. A node with a slow
+     * disk may poll between two probes.
+     */
     private static final long RECENT = Duration.ofSeconds(1).toNanos();
 
-    /** How often a node had asked at some time. */
+    /** A node's poll count at a point in time. */
     record Count(long asked, long at) {}
 
     LivenessCheck(Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host) {
         this(consensus, watches, book, calls, host, new ConcurrentHashMap<>());
     }
 
-    /** Returns those of the nodes that this manager hears. */
+    /** Returns the nodes that poll this manager during the probe. */
     Set<String> here(Collection<String> nodes) throws IOException {
         Map<String, Long> before = consensus.readNow(_ -> {
             Map<String, Long> asked = watches.asked(nodes);
@@ -61,7 +65,7 @@ record LivenessCheck(
                 .collect(Collectors.toSet());
     }
 
-    /** Returns those of the nodes that any manager hears. Managers that do not answer hear nobody. */
+    /** Returns the nodes that poll any manager during the probe. A manager that does not respond contributes none. */
     Set<String> anywhere(String self, Set<String> nodes) throws IOException {
         Set<String> heard = ConcurrentHashMap.newKeySet();
         try (var others = Executors.newVirtualThreadPerTaskExecutor()) {

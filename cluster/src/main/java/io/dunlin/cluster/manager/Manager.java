@@ -41,16 +41,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** A manager of a swarm: it decides with the others, lets nodes in, and answers them. */
+/** A swarm manager: it replicates the cluster state with Raft, admits nodes, and serves their RPCs. */
 public final class Manager implements Agreement, Closeable {
     /**
-     * How many of MicroRaft's seconds pass in one. It counts in whole ones, and a leader that is gone is missed after two: that is a second here.
+     * The speed of MicroRaft's clock relative to real time. MicroRaft's timeouts are whole seconds and it detects a
+     * failed leader after two, which is one real second at this speed.
      */
     private static final int SPEED = 2;
 
     private static final Duration BEHIND = Duration.ofSeconds(5);
 
-    /** As Docker's: clocks of hosts may differ by as much. */
+    /** The minimum certificate validity, as in Docker. The clocks of hosts may differ by this much. */
     private static final Duration SHORTEST_LIFE = Duration.ofHours(1);
 
     private static final Duration LONGEST_LIFE = Duration.ofDays(3650);
@@ -74,14 +75,14 @@ public final class Manager implements Agreement, Closeable {
     private volatile boolean hasCaughtUp;
 
     /**
-     * What a manager runs on.
+     * The configuration of a manager.
      *
-     * @param name of its node, for people
-     * @param directory for its files, and no others
-     * @param listen where it listens for nodes and other managers
-     * @param advertise the host that others reach it at
-     * @param book where managers are
-     * @param patience how long a change may wait for a decision before it is refused
+     * @param name the human-readable name of the node
+     * @param directory the directory that holds only this manager's files
+     * @param listen the address on which to listen for nodes and other managers
+     * @param advertise the host at which other nodes reach this manager
+     * @param book the addresses of the managers
+     * @param patience how long a change may wait for its commit before it is refused
      */
     public record Setup(
             String name,
@@ -146,18 +147,18 @@ public final class Manager implements Agreement, Closeable {
         this.rotation = new RootRotation(office, calls, host);
     }
 
-    /** Announces the host's new address, and drops the connections from its old one. */
+    /** Announces the host's new address, and closes the connections from its old address. */
     void moved(String host) throws IOException {
         setup.book().put(node(), host, address().getPort(), setup.host().clock().millis());
         calls.reset();
     }
 
     /**
-     * Begins a swarm, with this manager alone.
+     * Initializes a swarm with this node as its only manager.
      *
-     * @param pools where its networks get subnets from
-     * @param dataPathPort the UDP port of nodes that choose none
-     * @throws Refused if the pools cannot be
+     * @param pools the address pools from which networks get their subnets
+     * @param dataPathPort the default UDP port of the nodes' data path
+     * @throws Refused if the pools are invalid
      */
     public static Manager found(Setup setup, IpamConfig pools, int dataPathPort) throws IOException {
         try {
@@ -182,11 +183,14 @@ public final class Manager implements Agreement, Closeable {
             }
             return manager;
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot make the swarm's root", e);
+            throw new IOException("cannot create the swarm's root CA", e);
         }
     }
 
-    /** Begins again with a swarm of which nobody is left but a backup. The nodes that were its managers are workers, if they come back. */
+    /**
+     * Restores a swarm from a backup, with this node as its only manager. The former managers become workers if they
+     * return.
+     */
     static Manager restore(Setup setup, Backup backup) throws IOException {
         try {
             Host host = setup.host();
@@ -203,15 +207,15 @@ public final class Manager implements Agreement, Closeable {
             X509Certificate certificate = root.sign(request, subject, now, RootAuthority.OF_NODE, host.random());
             Seat seat;
             try (var files = new DiskFiles(setup.directory())) {
-                // Nodes ignore a manager whose index is behind theirs, and the backup does not say how far they have
-                // come, perhaps through earlier restores. No log grows by an entry each microsecond, so the clock is
-                // ahead of all.
+                // Nodes ignore a manager whose log index is behind theirs, and the backup does not say how far they
+                // have advanced, perhaps through earlier restores. No log grows by one entry per microsecond, so the
+                // clock is ahead of every index.
                 long index = Math.max(backup.index(), TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli()));
                 seat = ForceNewCluster.begin(files, state, self, index);
             }
             return begin(setup, Credentials.of(keys, certificate.getEncoded(), state.roots()), root, seat);
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot begin to manage", e);
+            throw new IOException("cannot start the manager", e);
         }
     }
 
@@ -226,40 +230,41 @@ public final class Manager implements Agreement, Closeable {
         return read(state -> new Backup(pem, consensus.applied(), state.toBytes()));
     }
 
-    /** Starts one that was let in as a manager. */
+    /** Starts the manager of a node that has just been admitted or promoted. */
     static Manager begin(Setup setup, Credentials credentials, RootAuthority root, Seat seat) throws IOException {
         var files = new DiskFiles(setup.directory());
         try {
             return new Manager(setup, files, credentials, Roots.keep(files, root), seat);
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot begin to manage", e);
+            throw new IOException("cannot start the manager", e);
         }
     }
 
-    /** Whether a directory has a manager's files. */
+    /** Returns whether a directory contains a manager's files. */
     public static boolean isThere(Path directory) throws IOException {
         try (var files = new DiskFiles(directory)) {
             return Consensus.seat(files).isPresent();
         }
     }
 
-    /** Starts one again, with what its files have. */
+    /** Restarts a manager from its files. */
     public static Manager resume(Setup setup) throws IOException {
         var files = new DiskFiles(setup.directory());
-        Seat seat = Consensus.seat(files).orElseThrow(() -> new IOException(setup.directory() + " is no manager's"));
+        Seat seat = Consensus.seat(files)
+                .orElseThrow(() -> new IOException(setup.directory() + " does not contain a manager's files"));
         try {
             return new Manager(setup, files, Identity.read(files), Roots.read(files), seat);
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot manage", e);
+            throw new IOException("cannot start the manager", e);
         }
     }
 
-    /** This manager's node. */
+    /** Returns the id of this manager's node. */
     public String node() {
         return consensus.seat().self().node();
     }
 
-    /** The {@linkplain NodeEntry#seat() seat} that it votes from. */
+    /** Returns the {@linkplain NodeEntry#seat() Raft ID} under which this manager votes. */
     int seat() {
         return consensus.seat().self().seat();
     }
@@ -271,7 +276,7 @@ public final class Manager implements Agreement, Closeable {
 
     @Override
     public Collection<String> silent() {
-        // Raft tells only the leader who is missing, so a follower relies on its own calls to the others.
+        // Raft tells only the leader which members are unreachable, so a follower relies on its own RPCs to the others.
         return Stream.concat(quorum().silent().stream().map(Peer::node), meetings.unreachable().stream())
                 .distinct()
                 .toList();
@@ -292,12 +297,14 @@ public final class Manager implements Agreement, Closeable {
         return vault.seal(name, secret);
     }
 
-    /** The managers that vote, and those that are missing. */
+    /** Returns the Raft voters, and which of them are unreachable. */
     public Quorum quorum() {
         return consensus.quorum();
     }
 
-    /** Says why this manager is stopped, or which internal error it recently had; empty if all is well. Does not block. */
+    /**
+     * Returns why this manager is stopped, or its most recent internal error; empty if it is healthy. Does not block.
+     */
     public String trouble() {
         return decider.stopped()
                 .or(consensus::internalError)
@@ -309,17 +316,17 @@ public final class Manager implements Agreement, Closeable {
         return consensus.stoppedBy().isPresent();
     }
 
-    /** Where it listens. */
+    /** Returns the address on which this manager listens. */
     public InetSocketAddress address() {
         return gate.address();
     }
 
-    /** Returns the node's certificate with its key, and the roots that it trusts. */
+    /** Returns the node's certificate, its private key and the trusted root CAs. */
     Credentials credentials() {
         return identity.credentials();
     }
 
-    /** What nodes of a role join with now. */
+    /** Returns the current join token of a role. */
     public JoinToken token(Role role) throws IOException {
         int turns = read(state -> state.tokenTurns(role));
         try {
@@ -329,7 +336,7 @@ public final class Manager implements Agreement, Closeable {
         }
     }
 
-    /** Makes the token of a role worthless that nodes joined with so far, and returns the next. */
+    /** Rotates the join token of a role, which invalidates the current one, and returns the new token. */
     public JoinToken turnToken(Role role) throws IOException {
         int turns = read(state -> state.tokenTurns(role));
         require(new Command.TurnToken(role));
@@ -342,7 +349,7 @@ public final class Manager implements Agreement, Closeable {
         rotation.rotate();
     }
 
-    /** Names the nodes that have no certificate yet of the root that replaces the one in use. */
+    /** Returns the names of the nodes that have no certificate from the new root CA yet. */
     public List<String> uncertified() throws IOException {
         return read(state -> state.uncertified().stream()
                 .map(id -> state.node(id).map(NodeEntry::name).orElse(id))
@@ -350,13 +357,13 @@ public final class Manager implements Agreement, Closeable {
     }
 
     /**
-     * Says for how long the certificates hold that nodes get from now on.
+     * Sets the validity period of the node certificates that are issued from now on.
      *
-     * @param life an hour to ten years
+     * @param life the validity period, from one hour to ten years
      */
     public void certificateLife(Duration life) throws IOException {
         if (life.compareTo(SHORTEST_LIFE) < 0 || life.compareTo(LONGEST_LIFE) > 0) {
-            throw new IllegalArgumentException("certificates that hold for " + life.toMinutes() + " min: allowed are "
+            throw new IllegalArgumentException("invalid certificate validity of " + life.toMinutes() + " min: expected "
                     + SHORTEST_LIFE.toMinutes() + " min to " + LONGEST_LIFE.toDays() + " days");
         }
         require(new Command.SetCertificateLife(life.toSeconds()));
@@ -376,16 +383,19 @@ public final class Manager implements Agreement, Closeable {
         }
     }
 
-    /** Adds to a view what the node needs beside it. Runs on the thread that the state belongs to. */
+    /** Builds a node's assignments from its view. Runs on the manager's thread. */
     private Assignments news(NodeView view) {
         try {
             return new Assignments(consensus.applied(), view, gossipKeys(view));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has it", e);
+            throw new IllegalStateException("cannot derive the gossip keys", e);
         }
     }
 
-    /** A node that was just removed still gets its empty view, but with a key that nobody else has. */
+    /**
+     * Returns the gossip keys for a node. A node that was just removed still gets its empty view, but with a random key
+     * that no other node has.
+     */
     private List<byte[]> gossipKeys(NodeView view) throws GeneralSecurityException {
         return view.name().isEmpty() ? List.of(Seal.newKey(setup.host().random())) : roots.gossipKeys(view.removals());
     }
@@ -415,7 +425,7 @@ public final class Manager implements Agreement, Closeable {
                 return found.get();
             }
             if (setup.host().isOver(end)) {
-                throw new IOException("it is decided, and this manager has not heard of it yet: ask again");
+                throw new IOException("the change is committed, but this manager has not applied it yet: try again");
             }
             setup.host().pause(PAUSE);
         }

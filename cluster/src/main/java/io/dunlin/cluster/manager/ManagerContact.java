@@ -3,12 +3,17 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.rpc.Refused;
 import java.time.Duration;
 
-/** Tracks whether a node hears from its managers, and explains why not. One thread updates it; any thread may read. */
+/**
+ * Tracks whether a node is in contact with its managers, and why not. One thread updates it; any thread may read it.
+ */
 final class ManagerContact {
-    /** A leader election or the restart of a manager takes less than this, and is not worth a report. */
+    /** Outages shorter than this are not reported: a leader election or the restart of a manager takes less. */
     static final Duration GRACE = Duration.ofSeconds(5);
 
-    /** How managers end their refusal of a valid certificate whose node is missing from their state. */
+    /**
+     * The suffix with which managers reject a valid certificate whose node is missing from their state. Released
+     * versions send and match this text, so it must not change.
+     */
     private static final String UNKNOWN = " is no part of this swarm";
 
     private final Host host;
@@ -22,7 +27,7 @@ final class ManagerContact {
         this.graceEnd = host.end(GRACE);
     }
 
-    /** Whether the last attempt to hear from a manager succeeded. */
+    /** Returns whether the last attempt to contact a manager succeeded. */
     boolean isEstablished() {
         return isEstablished;
     }
@@ -38,7 +43,7 @@ final class ManagerContact {
         trouble = explain(refusal);
     }
 
-    /** Returns the managers' reason, with the way back if they do not know the node. */
+    /** Returns the managers' reason for a refusal, with the remedy if they do not know the node. */
     static String explain(Refused refusal) {
         String text = String.valueOf(refusal.getMessage());
         return text.endsWith(UNKNOWN)
@@ -57,12 +62,12 @@ final class ManagerContact {
         }
     }
 
-    /** Whether the swarm has removed this node, which is permanent. */
+    /** Returns whether the swarm has removed this node, which is permanent. */
     boolean isRemoved() {
         return isRemoved;
     }
 
-    /** Empty while the node hears from its managers. */
+    /** Returns why the node has no contact with its managers; empty if it has. */
     String trouble() {
         return trouble;
     }

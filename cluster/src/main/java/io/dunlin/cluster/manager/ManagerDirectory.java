@@ -22,7 +22,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks a manager's files before it starts, repairs what can be derived from the others, and words the remedy for the rest. */
+/**
+ * Checks a manager's files before it starts, repairs those that can be derived from the others, and describes the
+ * remedy for the rest.
+ */
 final class ManagerDirectory {
     static final String ROOT = "root.pem";
     private static final String CREDENTIALS = "credentials.pem";
@@ -30,18 +33,18 @@ final class ManagerDirectory {
     private ManagerDirectory() {}
 
     /**
-     * What a check has found.
+     * The result of a check.
      *
-     * @param hasManager false if no manager has ever taken part with these files
-     * @param repair describes a file that was written again; empty if there was none
+     * @param hasManager false if no manager has ever participated in Raft with these files
+     * @param repair describes a file that was rewritten; empty if there was none
      */
     record Checked(boolean hasManager, String repair) {}
 
     /**
      * Checks the files.
      *
-     * @param news what the node has last heard from any manager
-     * @throws DamagedLog if the manager must not start, also because a file cannot be read
+     * @param news the node's most recent assignments
+     * @throws DamagedLog if the manager must not start, including because a file cannot be read
      */
     static Checked check(Manager.Setup setup, Optional<Assignments> news) throws DamagedLog {
         if (!Files.exists(setup.directory())) {
@@ -68,9 +71,9 @@ final class ManagerDirectory {
     }
 
     /**
-     * Checks that a manager whose vote is damaged has everything else.
+     * Checks that all of a manager's files except its vote are intact.
      *
-     * @throws Refused if it does not
+     * @throws Refused if another file is damaged
      */
     static void checkWithoutVote(Manager.Setup setup, Optional<Assignments> news) throws IOException {
         try (var files = new DiskFiles(setup.directory())) {
@@ -81,7 +84,7 @@ final class ManagerDirectory {
                             .orElse(1L));
             var _ = readRoot(files);
         } catch (DamagedLog e) {
-            throw new Refused("this node cannot continue with the swarm, so use another manager or a backup: in "
+            throw new Refused("this node cannot recover the swarm, so use another manager or a backup: in "
                     + setup.directory() + ", " + e.getMessage());
         }
     }
@@ -106,11 +109,14 @@ final class ManagerDirectory {
         }
     }
 
-    /** A manager has the root's key, so its own certificate can be replaced without anybody's help. */
+    /**
+     * Replaces a manager's damaged certificate. A manager holds the root CA's key, so it needs no other manager for
+     * this.
+     */
     private static void reissue(DiskFiles files, RootAuthority root, Seat seat, Manager.Setup setup) throws DamagedLog {
         Host host = setup.host();
         try {
-            // The other managers recognize the node by its key, which its worker has too.
+            // The other managers recognize the node by its key, of which the worker has a copy.
             Path ofWorker = setup.directory().resolveSibling(Membership.WORKER).resolve(CREDENTIALS);
             KeyPair keys = Credentials.read(Files.readString(ofWorker)).keys();
             X509Certificate certificate = root.sign(
@@ -122,11 +128,11 @@ final class ManagerDirectory {
             Credentials own = Credentials.of(keys, certificate.getEncoded(), List.of(root.certificatePem()));
             files.replace(CREDENTIALS, own.toPem().getBytes(StandardCharsets.US_ASCII));
         } catch (IOException | GeneralSecurityException e) {
-            throw new DamagedLog(CREDENTIALS, "is damaged, and cannot be written again: " + e.getMessage());
+            throw new DamagedLog(CREDENTIALS, "is damaged, and cannot be rewritten: " + e.getMessage());
         }
     }
 
-    /** Names the damaged file by its path, and says what an operator can do. */
+    /** Returns the path of the damaged file, the finding and the remedy. */
     static String describe(Path directory, DamagedLog damage, NodeView view) {
         String finding =
                 String.valueOf(damage.getMessage()).substring(damage.file().length());
@@ -137,7 +143,7 @@ final class ManagerDirectory {
         String name = view.name();
         int managers = view.managers().size();
         if (managers > 2) {
-            return "Demote it and promote it again, and it gets everything from the other managers: \"overlay-node node"
+            return "Demote it and promote it again to recover its state from the other managers: \"overlay-node node"
                     + " demote " + name + "\", then \"overlay-node node promote " + name + "\" on one of them";
         }
         if (managers == 2) {
@@ -152,7 +158,7 @@ final class ManagerDirectory {
                 + " \"overlay-node swarm restore FILE\"";
     }
 
-    /** Removes a directory with its files, if it is there. */
+    /** Removes a directory and its files, if it exists. */
     static void remove(Path directory) throws IOException {
         if (Files.exists(directory)) {
             try (var files = Files.newDirectoryStream(directory)) {

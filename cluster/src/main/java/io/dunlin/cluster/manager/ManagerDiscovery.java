@@ -18,12 +18,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
-/** Tells the other managers where this one is, and hears from them where all are: at its start, and again and again, as hosts get other addresses. */
+/**
+ * Exchanges address books with the other managers, at startup and then periodically, because the addresses of hosts
+ * change.
+ */
 final class ManagerDiscovery implements Closeable {
     private static final Duration PAUSE = Duration.ofSeconds(3);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** A manager that has just been promoted or restarted may miss one round. */
+    /**
+     * The number of consecutive failed rounds after which a manager is unreachable. One that has just been promoted or
+     * restarted may miss a round.
+     */
     private static final int FAILED_ROUNDS = 2;
 
     private final String self;
@@ -43,7 +49,9 @@ final class ManagerDiscovery implements Closeable {
         this.thread = Thread.ofVirtual().name("dunlin-meetings").start(this::run);
     }
 
-    /** The other managers that have not answered in the last rounds. A Raft follower has no other way to tell. */
+    /**
+     * Returns the managers that did not respond in the last rounds. A Raft follower has no other way to detect them.
+     */
     Set<String> unreachable() {
         return failures.entrySet().stream()
                 .filter(each -> each.getValue() >= FAILED_ROUNDS)
@@ -59,7 +67,7 @@ final class ManagerDiscovery implements Closeable {
                 host.pause(PAUSE);
             }
         } catch (InterruptedIOException e) {
-            // closed
+            // The manager was closed.
         }
     }
 
@@ -73,7 +81,7 @@ final class ManagerDiscovery implements Closeable {
                                     .isPresent())
                     .toList()));
         } catch (IOException e) {
-            // This manager has stopped, which its supervisor reports. The next round tries again.
+            // This manager has stopped, which its supervisor reports. The next round retries.
         }
     }
 
@@ -95,7 +103,7 @@ final class ManagerDiscovery implements Closeable {
             book.learn(calls.call(address, question, PATIENCE));
             failures.remove(other);
         } catch (Refused | MalformedBytes e) {
-            failures.remove(other); // It answers, but is behind or of another version.
+            failures.remove(other); // The manager is reachable, but its state is stale or its version differs.
         } catch (IOException e) {
             failures.merge(other, 1, (before, one) -> Math.min(before + one, FAILED_ROUNDS));
         }

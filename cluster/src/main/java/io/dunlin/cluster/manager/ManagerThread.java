@@ -7,12 +7,16 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The one thread that a manager's state belongs to. It ends with the manager. */
+/** The single thread that owns a manager's state. It terminates with the manager. */
 final class ManagerThread implements RaftNodeExecutor, RaftNodeLifecycleAware {
     private final ScheduledExecutorService thread;
     private final int speed;
 
-    /** @param speed how many seconds of its clock pass in one */
+    /**
+     * Creates the thread.
+     *
+     * @param speed the number of seconds that the manager's clock advances per real second
+     */
     ManagerThread(String name, int speed) {
         this.speed = speed;
         this.thread = Executors.newSingleThreadScheduledExecutor(task ->
@@ -34,7 +38,7 @@ final class ManagerThread implements RaftNodeExecutor, RaftNodeLifecycleAware {
         try {
             var _ = thread.schedule(task, unit.toNanos(delay) / speed, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            // it ends, and nothing comes after that
+            // The manager is shutting down, so the task is not needed.
         }
     }
 

@@ -22,15 +22,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's part in a swarm, for as long as it belongs to one: as a {@link Worker} always, and as a {@link Manager} while the swarm wants it to be one. It becomes one, and
- * stops to be one, by itself. Any thread.
+ * A node's membership in a swarm. It always runs a {@link Worker}, and also runs a {@link Manager} while the node has
+ * the manager role. It follows promotions and demotions automatically. Thread-safe.
  */
 public final class Membership implements SwarmPart, Closeable {
     static final String WORKER = "node";
     static final String MANAGER = "manager";
     private static final Duration LOOK = Duration.ofMillis(500);
 
-    /** The time that the other managers have to let one go that leaves. */
+    /** How long a leaving manager waits for the others to remove it from Raft. */
     private static final Duration FAREWELL = Duration.ofSeconds(10);
 
     private final Setup setup;
@@ -43,12 +43,12 @@ public final class Membership implements SwarmPart, Closeable {
     private volatile String trouble = "";
 
     /**
-     * What it runs on.
+     * The configuration of a membership.
      *
-     * @param name of the node; the swarm adds an ending if another one has it
-     * @param directory for its files, and no others
-     * @param listen where it listens if it is a manager
-     * @param patience how long a change may wait for a decision before it is refused
+     * @param name the node's name; the swarm appends a suffix if another node has it
+     * @param directory the directory that holds only this membership's files
+     * @param listen the address on which the node listens if it is a manager
+     * @param patience how long a change may wait for its commit before it is refused
      */
     public record Setup(String name, Path directory, InetSocketAddress listen, Host host, Duration patience) {}
 
@@ -72,12 +72,15 @@ public final class Membership implements SwarmPart, Closeable {
         this.keeper = Thread.ofVirtual().name("dunlin-membership").unstarted(this::keep);
     }
 
-    /** Starts the manager that the node's files are of. If they are damaged, the node continues as a worker and reports that. */
+    /**
+     * Starts the manager from the node's files. If they are damaged, the node continues as a worker and reports the
+     * damage.
+     */
     void resumeManager() throws IOException {
         seating.resume();
     }
 
-    /** Starts to follow promotions and demotions. */
+    /** Starts following promotions and demotions. */
     Membership start() {
         keeper.start();
         return this;
@@ -140,7 +143,10 @@ public final class Membership implements SwarmPart, Closeable {
         return ofManager.isEmpty() ? worker.trouble() : ofManager;
     }
 
-    /** Says why this node's manager is stopped or cannot start, or which error it recently survived; empty if all is well. Does not block. */
+    /**
+     * Returns why this node's manager is stopped or cannot start, or its most recent internal error; empty if it is
+     * healthy. Does not block.
+     */
     public String managerTrouble() {
         return Stream.of(manager().map(Manager::trouble).orElse(""), seating.trouble(), trouble)
                 .filter(each -> !each.isEmpty())
@@ -164,7 +170,7 @@ public final class Membership implements SwarmPart, Closeable {
     /**
      * Checks that this node could {@linkplain Memberships#resumeAlone continue as the only manager}.
      *
-     * @throws Refused if it is no manager, or if more than its vote is damaged
+     * @throws Refused if it is not a manager, or if a file other than its vote is damaged
      */
     public void requireManagerLog() throws IOException {
         if (seating.damage().filter(DamagedLog::isOfVote).isEmpty()) {
@@ -190,7 +196,10 @@ public final class Membership implements SwarmPart, Closeable {
         return worker.secret(name);
     }
 
-    /** Learns the managers' new addresses. Throws {@link io.dunlin.cluster.identity.Untrusted} if only hosts of another swarm answer there. */
+    /**
+     * Finds the managers at new addresses. Throws {@link io.dunlin.cluster.identity.Untrusted} if only hosts of another
+     * swarm respond there.
+     */
     public void findManagers(Collection<InetSocketAddress> addresses) throws IOException {
         worker.findManagers(addresses);
     }
@@ -207,13 +216,13 @@ public final class Membership implements SwarmPart, Closeable {
         }
     }
 
-    /** All that is left to do then is to {@link #leave}. */
+    /** Returns whether the swarm has removed this node, which can then only {@link #leave}. */
     @Override
     public boolean isRemoved() {
         return worker.isRemoved();
     }
 
-    // ------------------------------------------------------------------ what it becomes
+    // ------------------------------------------------------------------ role changes
 
     private void keep() {
         try {
@@ -222,7 +231,7 @@ public final class Membership implements SwarmPart, Closeable {
                 setup.host().pause(LOOK);
             }
         } catch (IOException e) {
-            // closed
+            // The membership was closed.
         }
     }
 
@@ -235,23 +244,24 @@ public final class Membership implements SwarmPart, Closeable {
             trouble = "";
         } catch (IOException e) {
             trouble = String.valueOf(e.getMessage());
-        } catch (RuntimeException | OutOfMemoryError e) { // The next round tries again.
-            trouble = "this node cannot take up its role because of an internal error: " + e;
+        } catch (RuntimeException | OutOfMemoryError e) { // The next round retries.
+            trouble = "this node cannot change its role because of an internal error: " + e;
         }
     }
 
     /**
-     * Leaves the swarm: its endpoints' addresses are free, and its files go. Its swarm goes with the last manager.
+     * Leaves the swarm, which releases the addresses of this node's endpoints, and deletes the node's files. If the
+     * last manager leaves, the swarm ceases to exist.
      *
-     * @param isForced also if no manager hears of it, or if it is one itself
-     * @throws Refused if it is a manager, and not forced
+     * @param isForced whether to leave even if no manager can be notified, or if this node is a manager
+     * @throws Refused if this node is a manager and {@code isForced} is false
      */
     public void leave(boolean isForced) throws IOException {
         Optional<Manager> here = manager();
         if (here.isPresent() && !isForced && !isRemoved()) {
             throw new Refused("this node is a manager: demote it first, or leave with --force"
                     + (here.get().read(Membership::managersOf) == 1
-                            ? ", which ends the swarm: it is the last one"
+                            ? ", which destroys the swarm: this is its last manager"
                             : ""));
         }
         try {
@@ -263,7 +273,9 @@ public final class Membership implements SwarmPart, Closeable {
         } catch (IOException e) {
             if (!isForced) {
                 throw new IOException(
-                        "no manager hears that this node leaves (--force leaves all the same): " + e.getMessage(), e);
+                        "cannot notify a manager that this node is leaving (use --force to leave anyway): "
+                                + e.getMessage(),
+                        e);
             }
         }
         close();
@@ -271,7 +283,7 @@ public final class Membership implements SwarmPart, Closeable {
         ManagerDirectory.remove(setup.directory().resolve(WORKER));
     }
 
-    /** Whether there is nobody to say goodbye to. */
+    /** Returns whether this node is the only manager and is damaged, so that no manager can be notified. */
     private boolean isOnlyManagerDamaged() {
         return seating.damage().isPresent()
                 && worker.view().filter(view -> view.managers().size() == 1).isPresent();
@@ -291,7 +303,7 @@ public final class Membership implements SwarmPart, Closeable {
                 setup.host().pause(LOOK);
             }
             seating.end();
-            book.forget(List.of(node())); // the worker asks the others
+            book.forget(List.of(node())); // Makes the worker contact the other managers.
         }
         Manager.require(worker.change(new Command.RemoveNode(node(), false)));
     }

@@ -15,17 +15,17 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.util.Collection;
 
-/** How a node comes into a swarm, and goes on in it when its host starts again. */
+/** Creates a {@link Membership}: by initializing, joining or restoring a swarm, or by resuming after a restart. */
 public final class Memberships {
     private Memberships() {}
 
     /**
-     * Begins a swarm, with this node as its manager.
+     * Initializes a swarm with this node as its manager.
      *
-     * @param advertise the host that others reach it at
-     * @param pools where the swarm's networks get subnets from
-     * @param dataPathPort the UDP port of nodes that choose none
-     * @throws Refused if the pools cannot be
+     * @param advertise the host at which other nodes reach this one
+     * @param pools the address pools from which networks get their subnets
+     * @param dataPathPort the default UDP port of the nodes' data path
+     * @throws Refused if the pools are invalid
      */
     public static Membership found(Membership.Setup setup, String advertise, IpamConfig pools, int dataPathPort)
             throws IOException {
@@ -33,8 +33,8 @@ public final class Memberships {
     }
 
     /**
-     * Begins again with a swarm of which a backup is left, on any host. Its other nodes find this one if it has the address of a manager that they know; else they join
-     * anew.
+     * Restores a swarm from a backup, on any host. The other nodes reconnect if this host has the address of a manager
+     * that they know; otherwise they must join again.
      */
     public static Membership restore(Membership.Setup setup, String advertise, Backup backup) throws IOException {
         return found(setup, advertise, manager -> Manager.restore(manager, backup));
@@ -47,7 +47,7 @@ public final class Memberships {
         Manager manager = null;
         try {
             if (!wasThere) {
-                removeFiles(setup); // of an attempt that was killed
+                removeFiles(setup); // These are left from an attempt that was killed.
             }
             manager = start.start(Membership.ofManager(setup, book, advertise));
             Worker worker = Worker.begin(Membership.ofWorker(setup, book, listeners), manager.credentials());
@@ -75,9 +75,9 @@ public final class Memberships {
     /**
      * Joins a swarm.
      *
-     * @param managers of which one has to answer
-     * @throws Refused if the token does not hold
-     * @throws io.dunlin.cluster.identity.Untrusted if who answers there is not of the token's swarm
+     * @param managers the addresses of managers, of which one must respond
+     * @throws Refused if the token is invalid
+     * @throws io.dunlin.cluster.identity.Untrusted if the peer does not belong to the token's swarm
      */
     public static Membership join(
             Membership.Setup setup, String advertise, JoinToken token, Collection<InetSocketAddress> managers)
@@ -101,9 +101,9 @@ public final class Memberships {
         try {
             keys = Keys.make(setup.host().random());
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot make a key", e);
+            throw new IOException("cannot generate a key pair", e);
         }
-        IOException last = new IOException("no manager is named");
+        IOException last = new IOException("no manager address was given");
         for (InetSocketAddress each : managers) {
             try {
                 return Joining.join(
@@ -111,29 +111,31 @@ public final class Memberships {
             } catch (Refused e) {
                 throw e;
             } catch (IOException e) {
-                last = e; // the same keys make it the same node, if it was let in there
+                // If that manager did admit the node, the next attempt yields the same node, because the keys are the
+                // same.
+                last = e;
             }
         }
         throw last;
     }
 
-    /** Whether a directory has the files of a node that belongs to a swarm. */
+    /** Returns whether a directory contains the files of a swarm member. */
     public static boolean isThere(Path directory) throws IOException {
         return Files.exists(directory.resolve(Membership.WORKER))
                 && Worker.isThere(directory.resolve(Membership.WORKER));
     }
 
-    /** Goes on where it was. No manager is needed for it. */
+    /** Resumes a membership from its files. No manager needs to be reachable. */
     public static Membership resume(Membership.Setup setup, String advertise) throws IOException {
         return resume(setup, advertise, _ -> {});
     }
 
-    /** Goes on as the only manager: the others are lost for good, and workers if they come back. */
+    /** Resumes as the only manager, because the others are permanently lost. They become workers if they return. */
     public static Membership resumeAlone(Membership.Setup setup, String advertise) throws IOException {
         Path directory = setup.directory().resolve(Membership.MANAGER);
         if (!Files.exists(directory)) {
             throw new Refused(
-                    "this node is no manager of its swarm: only one that is has what it takes to go on with it");
+                    "this node is not a manager: only a manager has the state that is needed to force a new cluster");
         }
         return resume(setup, advertise, node -> {
             try (var files = new DiskFiles(directory)) {
@@ -152,7 +154,10 @@ public final class Memberships {
         void run(String node) throws IOException;
     }
 
-    /** The worker comes first, because the manager's log is checked against what the worker has stored. */
+    /**
+     * Resumes a membership. The worker starts first, because the manager's log is checked against the worker's stored
+     * assignments.
+     */
     private static Membership resume(Membership.Setup setup, String advertise, Preparation preparation)
             throws IOException {
         var book = new AddressBook();

@@ -25,13 +25,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The managers of a swarm whose nodes all live in one JVM, for tests of programs. It decides by the {@link ClusterState} of every swarm, and has none of what it takes to
- * agree among hosts: no consensus, certificates, files or sockets. Any thread.
+ * The managers of a swarm whose nodes all run in one JVM, for testing applications. It applies commands to a real
+ * {@link ClusterState}, but uses no Raft, certificates, files or sockets. Thread-safe.
  */
 public final class MemoryManagers {
     private static final int KEY_BYTES = 32;
 
-    /** The newest, and the one before for those who have not heard of it. */
+    /** The number of gossip keys: the newest, and the previous one for nodes that have not received it yet. */
     private static final int KEYS = 2;
 
     private static final String ROOT = "none";
@@ -40,17 +40,17 @@ public final class MemoryManagers {
     private final Seal root;
     private final IpamConfig pools;
     private final int dataPathPort;
-    private final ClusterState state = ClusterState.empty(); // all under this
+    private final ClusterState state = ClusterState.empty(); // This and the following fields are guarded by this.
     private final Map<String, MemoryPart> parts = new LinkedHashMap<>();
     private final List<byte[]> gossipKeys = new ArrayList<>();
     private final AllocationCache allocations = new AllocationCache();
     private long index;
 
     /**
-     * Describes a swarm, which its first node begins.
+     * Creates the managers. The first node to join initializes the swarm.
      *
-     * @param pools where its networks get subnets from
-     * @param dataPathPort the UDP port of nodes that choose none
+     * @param pools the address pools from which networks get their subnets
+     * @param dataPathPort the default UDP port of the nodes' data path
      */
     public MemoryManagers(Host host, IpamConfig pools, int dataPathPort) {
         this.host = host;
@@ -60,11 +60,11 @@ public final class MemoryManagers {
     }
 
     /**
-     * Takes a node in. The first one is a manager whatever it asks for.
+     * Adds a node. The first node becomes a manager regardless of the requested role.
      *
-     * @param name of the node; the swarm adds an ending if another one has it
-     * @param address where others reach it
-     * @throws Refused if the pools cannot be
+     * @param name the node's name; the swarm appends a suffix if another node has it
+     * @param address the address at which other nodes reach it
+     * @throws Refused if the pools are invalid
      */
     public synchronized MemoryPart join(String name, InetSocketAddress address, Role role) throws IOException {
         String id = Identifiers.next(host.random());
@@ -128,7 +128,7 @@ public final class MemoryManagers {
                 .isPresent();
     }
 
-    /** Tells a node what it has to know now, unless it is cut off. */
+    /** Sends a node its current assignments, unless it is partitioned. */
     synchronized void tell(MemoryPart part) {
         NodeView view = Views.of(state, part.node());
         part.hear(new Assignments(index, view, gossipKeys).with(allocations.of(state, view)));
@@ -138,7 +138,7 @@ public final class MemoryManagers {
         return question.apply(state);
     }
 
-    /** Lists where those are that the state names managers. */
+    /** Returns the addresses of the reachable managers, by node id. */
     synchronized Map<String, InetSocketAddress> managers() {
         var found = new LinkedHashMap<String, InetSocketAddress>();
         state.nodes().stream()
@@ -159,7 +159,7 @@ public final class MemoryManagers {
     synchronized MemoryPart part(String node) throws IOException {
         MemoryPart part = parts.get(node);
         if (part == null) {
-            throw new IOException("node " + node + " does not answer");
+            throw new IOException("node " + node + " did not respond in time");
         }
         return part;
     }

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a node in a swarm of {@link MemoryManagers}. */
+/** A node's membership in a swarm of {@link MemoryManagers}. */
 public final class MemoryPart implements SwarmPart {
     private final MemoryManagers managers;
     private final String node;
@@ -45,13 +45,13 @@ public final class MemoryPart implements SwarmPart {
         return isCutOff;
     }
 
-    /** Has the node reach no manager, or reach them again. */
+    /** Partitions the node from the managers, or reconnects it. */
     public void cutOff(boolean isSo) {
         isCutOff = isSo;
         managers.tell(this);
     }
 
-    /** Makes a request of this node. */
+    /** Wraps a command in this node's next request. */
     Request request(Command command) {
         return requests.next(command);
     }
@@ -111,7 +111,7 @@ public final class MemoryPart implements SwarmPart {
 
     @Override
     public String trouble() {
-        return isCutOff ? "no manager is reached" : "";
+        return isCutOff ? "no manager is reachable" : "";
     }
 
     @Override
@@ -142,7 +142,7 @@ public final class MemoryPart implements SwarmPart {
     public NetworkEntry network(String name) throws IOException {
         requireReach();
         return managers.read(state -> state.network(name))
-                .orElseThrow(() -> new Refused("network " + name + " not found: the swarm has none of that name"));
+                .orElseThrow(() -> new Refused("network " + name + " not found in the swarm"));
     }
 
     @Override
@@ -151,12 +151,12 @@ public final class MemoryPart implements SwarmPart {
         return managers.vault(new Here()).open(node, name);
     }
 
-    /** Ends it without a word, as when its host fails. */
+    /** Removes the member without notifying the swarm, as if its host had crashed. */
     public void end() {
         managers.forget(this);
     }
 
-    /** What the node has as a manager. */
+    /** This node's access to the cluster state while it is a manager. */
     private final class Here implements Agreement {
         @Override
         public <T> T read(Function<ClusterState, T> question) {
@@ -165,12 +165,12 @@ public final class MemoryPart implements SwarmPart {
 
         @Override
         public void catchUp() {
-            // it has no copy of its own
+            // All managers share one state, so none can lag behind.
         }
 
         @Override
         public <T> T find(Function<ClusterState, Optional<T>> question) throws IOException {
-            return read(question).orElseThrow(() -> new IOException("that is gone again"));
+            return read(question).orElseThrow(() -> new IOException("the object no longer exists"));
         }
 
         @Override

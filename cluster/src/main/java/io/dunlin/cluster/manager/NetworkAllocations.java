@@ -58,7 +58,7 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         }
     }
 
-    /** The unit of transfer. Shards are equal if their digests are. */
+    /** A group of entries that is transferred as a unit. Shards are equal if their digests are. */
     public static final class Shard {
         private final List<Entry> entries;
         private final Digest digest;
@@ -70,7 +70,7 @@ public record NetworkAllocations(String network, List<Shard> shards) {
                 this.digest = Digest.read(
                         new ByteReader(MessageDigest.getInstance("SHA-256").digest(content)));
             } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every JDK provides SHA-256", e);
+                throw new IllegalStateException("the JDK does not provide SHA-256", e);
             }
         }
 
@@ -119,7 +119,7 @@ public record NetworkAllocations(String network, List<Shard> shards) {
     }
 
     /**
-     * Reads what {@link #write} wrote.
+     * Parses the output of {@link #write}.
      *
      * @throws MalformedBytes if it refers to a shard that is not in {@code known}
      */

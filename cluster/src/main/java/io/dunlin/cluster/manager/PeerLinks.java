@@ -19,13 +19,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Carries what managers send each other to agree: a virtual thread for each sends all that waits, and sees that it has come. What cannot be sent now is lost, as they
- * expect.
+ * The transport for Raft messages. One virtual thread per peer sends all queued messages in a batch and waits for the
+ * acknowledgment. Messages that cannot be sent are dropped, which Raft tolerates.
  */
 final class PeerLinks implements Consensus.Sender, Closeable {
     private static final int MOST_WAITING = 256;
 
-    /** Messages queue up while a write to a stalled peer blocks. One message may exceed this, as a snapshot does. */
+    /**
+     * The maximum size of a peer's queue, which grows while a write to a stalled peer blocks. A single message, such as
+     * a snapshot, may exceed it.
+     */
     private static final int MAX_WAITING_BYTES = 4 << 20;
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -37,7 +40,11 @@ final class PeerLinks implements Consensus.Sender, Closeable {
     private final Supplier<Optional<byte[]>> endorsement;
     private final Map<String, Way> ways = new ConcurrentHashMap<>();
 
-    /** @param endorsement see {@link Identity#endorsement} */
+    /**
+     * Creates the transport.
+     *
+     * @param endorsement supplies this manager's {@link Identity#endorsement}
+     */
     PeerLinks(AddressBook managers, RpcClient calls, Host host, Supplier<Optional<byte[]>> endorsement) {
         this.endorsement = endorsement;
         this.managers = managers;
@@ -50,7 +57,7 @@ final class PeerLinks implements Consensus.Sender, Closeable {
         ways.computeIfAbsent(to.node(), Way::new).offer(message);
     }
 
-    /** To one manager. */
+    /** The queue and the sending thread for one peer. */
     private final class Way implements Runnable {
         private final BlockingQueue<byte[]> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
         private final String node;
@@ -87,7 +94,7 @@ final class PeerLinks implements Consensus.Sender, Closeable {
                     }
                 }
             } catch (InterruptedException e) {
-                // closed
+                // The transport was closed.
             }
         }
 

@@ -9,14 +9,18 @@ import io.dunlin.cluster.state.WorkerRequests;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The leader's way into the Raft log. A worker's request passes {@link WorkerRequests} first. */
+/** Appends requests to the Raft log on the leader. A worker's request must pass {@link WorkerRequests} first. */
 final class Proposals {
     private Proposals() {}
 
-    /** @param admitted what may enter the log unless there is a refusal */
+    /**
+     * The result of validating a request.
+     *
+     * @param admitted the request to append if there is no refusal
+     */
     private record Verdict(Optional<Outcome> refusal, Request admitted) {}
 
-    /** Proposes a request, or answers with its refusal. The future fails if this manager does not lead. */
+    /** Proposes a request, or returns its refusal. The future fails if this manager is not the leader. */
     static CompletableFuture<Outcome> propose(Consensus consensus, Request request) {
         String self = consensus.seat().self().node();
         if (request.asker().equals(self)) {
@@ -26,8 +30,8 @@ final class Proposals {
             if (verdict.refusal().isEmpty() && verdict.admitted().equals(request)) {
                 return consensus.ask(request);
             }
-            // A leader that was just elected may not have applied the network or task that the request names. After an
-            // entry of its own it has, so it commits one without effect before it refuses or drops anything.
+            // A newly elected leader may not have applied the network or task that the request names. It has once an
+            // entry of its own is applied, so it commits a no-op before it refuses or drops anything.
             var nothing =
                     new Request(self, Long.MIN_VALUE, Long.MIN_VALUE, Long.MIN_VALUE, new Command.Detach("", self, ""));
             return consensus

@@ -20,12 +20,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-/** Has requests decided, by this manager or by the one that leads, and goes on through a change of leader. */
+/**
+ * Commits requests, locally if this manager is the leader and otherwise by forwarding them, and retries across leader
+ * changes.
+ */
 final class Proposer {
     private static final Duration OF_LEADER = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
-    /** Longer than the longest pause between two restarts, so that the first change after the disk has room again succeeds. */
+    /**
+     * How long a change waits for a stopped manager to restart. This exceeds the maximum restart backoff, so that the
+     * first change after disk space is freed succeeds.
+     */
     private static final Duration RESTART = Duration.ofSeconds(3);
 
     private final Consensus consensus;
@@ -34,7 +40,11 @@ final class Proposer {
     private final Host host;
     private final Duration patience;
 
-    /** @param patience how long a change may wait for a leader */
+    /**
+     * Creates the proposer.
+     *
+     * @param patience how long a change may wait for a leader
+     */
     Proposer(Consensus consensus, AddressBook managers, RpcClient calls, Host host, Duration patience) {
         this.host = host;
         this.consensus = consensus;
@@ -44,9 +54,9 @@ final class Proposer {
     }
 
     /**
-     * Asks until there is an answer.
+     * Commits a request, retrying until it has an outcome.
      *
-     * @throws Refused if nothing can be decided: it names who is missing
+     * @throws Refused if there is no quorum; the message names the unreachable managers
      */
     Outcome decide(Request request) throws IOException {
         long end = host.end(patience);
@@ -64,12 +74,13 @@ final class Proposer {
             } catch (Refused e) {
                 throw e;
             } catch (IOException e) {
-                // the leader has changed, or is about to: the request keeps its number, and takes effect once
+                // The leader has changed or is about to. The retry has the same request number, so it takes effect only
+                // once.
             }
             Optional<String> stopped = stopped();
             if (stopped.isPresent() && (host.isOver(restarted) || host.isOver(end))) {
                 String text = stopped.get() + (wasSent ? "; this change may still take effect" : "");
-                // A worker takes a refusal as final, and asks the next manager after any other failure.
+                // A worker treats a refusal as final, and tries the next manager after any other failure.
                 throw consensus.quorum().voting().size() > 1
                         ? new IOException(text + "; meanwhile use another manager")
                         : new Refused(text);
@@ -81,21 +92,21 @@ final class Proposer {
         }
     }
 
-    /** Decides as the leader, or fails with another exception than {@link Refused}. */
+    /** Commits a request as the leader. A failure is never a {@link Refused}, so the caller may retry. */
     Outcome decideHere(Request request) throws IOException {
         try {
             return Proposals.propose(consensus, request).get(OF_LEADER.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("this manager does not lead, or cannot decide", e);
+            throw new IOException("this manager is not the leader, or cannot commit", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted: whether it was done is open");
+            throw new InterruptedIOException("interrupted: the change may or may not have taken effect");
         }
     }
 
     private Outcome forward(Peer leader, Request request) throws IOException {
         InetSocketAddress address = managers.find(leader.node())
-                .orElseThrow(() -> new IOException("nobody knows where manager " + leader.node() + " is"));
+                .orElseThrow(() -> new IOException("the address of manager " + leader.node() + " is unknown"));
         byte[] call = new ByteWriter()
                 .constant(RpcMethod.DECIDE)
                 .raw(request.toBytes())
@@ -103,27 +114,27 @@ final class Proposer {
         return Outcome.read(calls.call(address, call, OF_LEADER));
     }
 
-    /** Says why this manager is stopped, if it is. */
+    /** Returns why this manager is stopped; empty if it is running. */
     Optional<String> stopped() {
         return consensus
                 .stoppedBy()
                 .map(cause ->
-                        "this manager is stopped, because " + cause + ". It restarts by itself once that is fixed");
+                        "this manager is stopped, because " + cause + ". It restarts automatically once that is fixed");
     }
 
     private String undecided() {
         Quorum quorum = consensus.quorum();
         List<Peer> silent = quorum.silent();
         String missing = silent.isEmpty()
-                ? "they have not chosen a leader yet"
-                : "these are not reached: "
+                ? "they have not elected a leader yet"
+                : "these are unreachable: "
                         + silent.stream()
                                 .map(peer -> peer.node()
                                         + managers.find(peer.node())
                                                 .map(at -> " (" + at.getHostString() + ":" + at.getPort() + ")")
                                                 .orElse(""))
                                 .collect(Collectors.joining(", "));
-        return "nothing can be decided: " + quorum.needed() + " of "
-                + quorum.voting().size() + " managers are needed, and " + missing;
+        return "no quorum: " + quorum.needed() + " of " + quorum.voting().size() + " managers are needed, and "
+                + missing;
     }
 }

@@ -7,18 +7,19 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Makes a manager's next read linearizable. A manager that is partitioned or has just restarted may not know of a
- * demotion or a rotation yet, and must not hand out keys on that basis.
+ * demotion or a rotation yet, and must not hand out keys based on stale state.
  *
- * @param self this manager's node
+ * @param self the id of this manager's node
  */
 record ReadBarrier(String self, Agreement swarm, Host host) {
     /**
-     * Commits a command without effect, and waits until this manager has applied it.
+     * Commits a no-op, and waits until this manager has applied it.
      *
      * @throws IOException if there is no quorum
      */
     void await() throws IOException {
-        long number = TimeUnit.MILLISECONDS.toMicros(host.clock().millis()); // as Requests numbers them
+        // Request numbers are timestamps in microseconds.
+        long number = TimeUnit.MILLISECONDS.toMicros(host.clock().millis());
         var _ = swarm.change(new Command.Detach("", self, ""));
         var _ = swarm.find(state -> Optional.of(number).filter(_ -> state.hasApplied(self, number)));
     }

@@ -22,14 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Lets nodes in, and gives them their certificates. */
+/** Admits nodes to the swarm and issues their certificates. */
 final class Registrar {
-    /** How long this manager may be behind the one that decided. */
+    /** How long to wait for this manager's replica to catch up with the leader. */
     private static final Duration BEHIND = Duration.ofSeconds(5);
 
     private static final Duration PAUSE = Duration.ofMillis(10);
 
-    /** As long as a host name may be (RFC 1035 section 2.3.4). */
+    /** The maximum length of a node name, which is that of a host name (RFC 1035 section 2.3.4). */
     private static final int MOST_OF_NAME = 253;
 
     private final Roots roots;
@@ -54,7 +54,10 @@ final class Registrar {
         new ReadBarrier(consensus.seat().self().node(), swarm, host).await();
     }
 
-    /** Lets a node in that shows a token. One that asks again, as it heard no answer, is the same node: its id comes of its key. */
+    /**
+     * Admits a node that presents a join token. A retried join yields the same node, because the id is derived from the
+     * key.
+     */
     Admission join(ByteReader in) throws IOException {
         String token = in.text();
         byte[] request = in.raw();
@@ -62,11 +65,12 @@ final class Registrar {
         int level = in.small();
         in.end();
         if (name.isBlank() || name.length() > MOST_OF_NAME || name.chars().anyMatch(Character::isISOControl)) {
-            throw new Refused("a node's name has 1 to " + MOST_OF_NAME + " characters, and no control characters");
+            throw new Refused(
+                    "invalid node name: expected 1 to " + MOST_OF_NAME + " characters, and no control characters");
         }
         try {
             String node = RootAuthority.node(request);
-            var _ = role(token); // before the barrier, so that only a token's holder causes a log entry
+            var _ = role(token); // Checked before the barrier, so that only a holder of a token can cause a log entry.
             catchUp();
             Role role = role(token);
             NodeEntry entry = NodeEntry.of(node, name, role, level, host.clock().millis());
@@ -76,8 +80,8 @@ final class Registrar {
             }
             waitFor(node);
             NodeEntry joined = require(node);
-            if (joined.role() == Role.MANAGER && role != Role.MANAGER) { // a signing request can be replayed
-                throw new Refused("node " + node + " is a manager of this swarm: a worker's token does not admit it");
+            if (joined.role() == Role.MANAGER && role != Role.MANAGER) { // A signing request can be replayed.
+                throw new Refused("node " + node + " is a manager of this swarm: it cannot join with a worker token");
             }
             return admit(joined, request);
         } catch (GeneralSecurityException e) {
@@ -85,7 +89,7 @@ final class Registrar {
         }
     }
 
-    /** The leader has decided, and this manager hears of it with the next message. */
+    /** Waits until this manager has applied the node's admission, which the leader has already committed. */
     private void waitFor(String node) throws IOException {
         long end = host.end(BEHIND);
         while (find(node).isEmpty() && !host.isOver(end)) {
@@ -113,12 +117,13 @@ final class Registrar {
             }
         }
         throw new Refused(
-                "a valid join token is necessary to join this swarm: this one is of another swarm, or was rotated");
+                "a valid join token is necessary to join this swarm: this token belongs to another swarm, or has been rotated");
     }
 
     /**
-     * Gives a node of the swarm another certificate, and a manager the root CA's key. Unless the caller's certificate
-     * shows that it has all keys which this manager holds, that needs the latest state: the node may have been demoted.
+     * Renews a node's certificate, and sends a manager the root CA's key. Unless the caller's certificate proves that
+     * it already has every key that this manager holds, the latest state is read first, because the node may have been
+     * demoted.
      */
     Admission renew(X509Certificate shown, byte[] request) throws IOException {
         Subject subject = Subject.of(shown);
@@ -136,7 +141,7 @@ final class Registrar {
         }
     }
 
-    /** Returns the next root with its private key. The caller must be authorized again before it is sent. */
+    /** Returns the next root CA with its private key. The caller must be authorized again before the result is sent. */
     String nextRoot(String certificate) throws IOException {
         RootAuthority next = roots.successor(certificate)
                 .orElseThrow(() -> new Refused("this manager does not have the key of that root CA"));
@@ -148,10 +153,13 @@ final class Registrar {
         }
     }
 
-    /** Records a node's key, and that it uses a certificate of the next root: it will not come back with the old one. */
+    /**
+     * Records a node's key, and whether it uses a certificate from the next root CA and therefore no longer needs the
+     * old one.
+     */
     void seen(String node, X509Certificate shown) throws IOException {
         if (consensus.leader().isEmpty()) {
-            return; // nothing can be committed, and the node asks again
+            return; // Nothing can be committed, and the node will poll again.
         }
         String key = Certificates.keyDigest(shown);
         new KeyBinder(swarm).bind(node, key, key);

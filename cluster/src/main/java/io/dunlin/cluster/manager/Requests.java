@@ -6,11 +6,11 @@ import java.time.Clock;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** Numbers a node's requests, so that one that is sent again takes effect once. */
+/** Numbers a node's requests, so that a retried request takes effect only once. */
 final class Requests {
     private final String node;
     private final Clock clock;
-    private final TreeSet<Long> open = new TreeSet<>(); // under this
+    private final TreeSet<Long> open = new TreeSet<>(); // guarded by this
     private long last;
 
     Requests(String node, Clock clock) {
@@ -18,14 +18,17 @@ final class Requests {
         this.clock = clock;
     }
 
-    /** A new request. Its number is greater than any before, also of the node's earlier lives: microseconds go on, and nobody asks so often. */
+    /**
+     * Creates a request. Its number is a timestamp in microseconds, so it exceeds all earlier ones even across
+     * restarts: no node sends a request every microsecond.
+     */
     synchronized Request next(Command command) {
         last = Math.max(last + 1, TimeUnit.MILLISECONDS.toMicros(clock.millis()));
         open.add(last);
         return new Request(node, last, open.first(), clock.millis(), command);
     }
 
-    /** It was answered, or is given up. */
+    /** Marks a request as answered or abandoned. */
     synchronized void end(Request request) {
         open.remove(request.number());
     }

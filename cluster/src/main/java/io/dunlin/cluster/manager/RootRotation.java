@@ -41,7 +41,7 @@ final class RootRotation implements Closeable {
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How long a rotation waits for all managers, and then for a majority. */
+    /** How long a rotation waits for all managers to store the new key, before it settles for a majority. */
     private static final Duration FOR_ALL = Duration.ofSeconds(2);
 
     private static final Duration FOR_MAJORITY = Duration.ofSeconds(15);
@@ -56,7 +56,7 @@ final class RootRotation implements Closeable {
     private final Host host;
     private final Thread thread;
 
-    /** The root that this manager has created and not stored yet. */
+    /** The root CA that this manager has created and not stored yet. */
     private volatile Optional<RootAuthority> created = Optional.empty();
 
     private volatile String trouble = "";
@@ -73,7 +73,7 @@ final class RootRotation implements Closeable {
         this.thread = Thread.ofVirtual().name("dunlin-root-rotation").start(this::run);
     }
 
-    /** Starts a rotation, and returns when nodes have been told to renew their certificates. */
+    /** Starts a rotation, and returns once the nodes have been told to renew their certificates. */
     void rotate() throws IOException {
         if (swarm.read(ClusterState::level) < ClusterState.OF_NODE_KEYS) {
             Manager.require(swarm.change(new Command.RaiseLevel(ClusterState.OF_NODE_KEYS)));
@@ -99,7 +99,7 @@ final class RootRotation implements Closeable {
         }
     }
 
-    /** Makes all nodes call again, and waits until the keys that earlier versions gave them have been recorded. */
+    /** Makes all nodes poll again, and waits until the keys that earlier versions issued to them have been recorded. */
     private void collectKeys() throws IOException {
         var _ = swarm.find(state -> Optional.of(state.level()).filter(level -> level >= ClusterState.OF_NODE_KEYS));
         var _ = swarm.heard(
@@ -118,7 +118,7 @@ final class RootRotation implements Closeable {
         }
     }
 
-    /** Returns what keeps this manager from doing its part; empty if nothing does. */
+    /** Returns why this manager cannot make progress with a rotation; empty if it can. */
     String trouble() {
         return trouble;
     }
@@ -129,7 +129,7 @@ final class RootRotation implements Closeable {
                 host.pause(step() ? POLL : RETRY);
             }
         } catch (InterruptedIOException e) {
-            trouble = ""; // the manager was closed
+            trouble = ""; // The manager was closed.
         }
     }
 
@@ -152,7 +152,7 @@ final class RootRotation implements Closeable {
         }
     }
 
-    /** Forgets the key of a proposal that another one has replaced. Only a current state can tell. */
+    /** Discards the key of a proposal that a later one has replaced. This needs a linearizable read. */
     private void dropAbandonedKey() throws IOException {
         if (roots.isAheadOfState()) {
             new ReadBarrier(self, swarm, host).await();
@@ -160,7 +160,11 @@ final class RootRotation implements Closeable {
         }
     }
 
-    /** @param isTrusted whether the rotation has begun, as opposed to having been proposed */
+    /**
+     * A root CA whose key this manager has yet to confirm.
+     *
+     * @param isTrusted whether the rotation has started, as opposed to only having been proposed
+     */
     private record Wanted(String root, boolean isTrusted) {}
 
     private Optional<Wanted> wanted() throws IOException {
@@ -181,7 +185,7 @@ final class RootRotation implements Closeable {
                 throw new IOException("no manager that has the key of the new root CA is reachable");
             }
             if (next.isEmpty()) {
-                host.pause(RETRY); // a proposal whose author has failed does no harm, and the next one replaces it
+                host.pause(RETRY); // A proposal whose author has failed is harmless, and the next one replaces it.
                 return;
             }
             // While the log is replayed, an abandoned proposal must not displace the key of a later one.
@@ -219,8 +223,9 @@ final class RootRotation implements Closeable {
     }
 
     /**
-     * A manager that was offline when a rotation completed shows a certificate that nobody trusts any more, so Raft cannot
-     * tell it. Another manager's certificate does: managers serve under the new root only after the completion.
+     * Detects a rotation that completed while this manager was offline. Its certificate is no longer trusted, so it
+     * cannot learn this through Raft. It checks the other managers' certificates instead: they switch to the new root
+     * CA only after the completion.
      */
     private void findMissedCompletion() throws IOException, GeneralSecurityException {
         Optional<RootAuthority> next = roots.inUse().successor();
@@ -242,7 +247,7 @@ final class RootRotation implements Closeable {
         try (Link link = Link.connect(manager, identity.tls(), RETRY)) {
             return link.certificate().filter(root::hasSigned).isPresent();
         } catch (IOException e) {
-            return false; // unreachable managers are reported as a lost quorum
+            return false; // Unreachable managers are reported as a lost quorum.
         }
     }
 
@@ -250,7 +255,7 @@ final class RootRotation implements Closeable {
     public void close() {
         thread.interrupt();
         try {
-            var _ = thread.join(CALL_TIMEOUT); // it must not write to a directory that is about to be cleared
+            var _ = thread.join(CALL_TIMEOUT); // The thread must not write to a directory that is about to be cleared.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The root CAs whose private keys a manager holds: the one in use, and its successor during a {@link RootRotation}. Both
- * are in one file. It also follows rotations that a version before format level 6 began, whose next key is sealed in the
- * state. Thread-safe.
+ * The root CAs whose private keys a manager holds: the active one, and its successor during a {@link RootRotation}.
+ * Both are stored in one file. This class also follows rotations that were started before format level 6, whose next
+ * key is stored encrypted in the cluster state. Thread-safe.
  */
 final class Roots {
     private static final String FILE = "root.pem";
@@ -41,19 +41,19 @@ final class Roots {
         this.inUse = inUse;
     }
 
-    /** Begins to manage with the key of a root. */
+    /** Stores the root CA of a new manager. */
     static Roots keep(ManagerFiles files, RootAuthority first) throws IOException, GeneralSecurityException {
         files.replace(FILE, first.toPem().getBytes(StandardCharsets.US_ASCII));
         return new Roots(files, first);
     }
 
-    /** Goes on with the one that a manager's file has. */
+    /** Loads the root CAs from a manager's files. */
     static Roots read(ManagerFiles files) throws IOException {
         byte[] bytes = files.read(FILE).orElseThrow(() -> new IOException(FILE + " is missing"));
         return new Roots(files, RootAuthority.read(new String(bytes, StandardCharsets.US_ASCII)));
     }
 
-    /** Follows the state. Roots that were replaced long ago, which a replayed log names again, are ignored. */
+    /** Updates the root CAs from the cluster state. Retired root CAs that reappear during log replay are ignored. */
     synchronized void update(ClusterState state) {
         certificateLife = state.certificateLife();
         nodeKeys = state.nodeKeys();
@@ -77,11 +77,12 @@ final class Roots {
         try {
             return Optional.of(inUse.open(root, state.sealedKey(root)));
         } catch (IOException | GeneralSecurityException e) {
-            return Optional.empty(); // its key is not in the state, or it is not the successor of the root in use
+            // The key is not in the state, or that root CA is not the successor of the active one.
+            return Optional.empty();
         }
     }
 
-    /** Adds the key of the next root. */
+    /** Adds the next root CA with its private key. */
     synchronized void hold(RootAuthority next) {
         inUse = inUse.withSuccessor(next);
         isStored = false;
@@ -94,7 +95,7 @@ final class Roots {
         }
     }
 
-    /** Drops the root in use in favor of the next one. */
+    /** Replaces the active root CA with the next one. */
     synchronized void complete(RootAuthority next) {
         inUse = next;
         trusted = List.of(next.certificatePem());
@@ -103,11 +104,14 @@ final class Roots {
         try {
             store();
         } catch (IOException | GeneralSecurityException e) {
-            // RootRotation tries again, and reports it.
+            // RootRotation retries the write and reports the failure.
         }
     }
 
-    /** Writes the file if it is out of date. Changes take effect before that, so that a full disk delays none. */
+    /**
+     * Writes the file if it is out of date. Changes take effect before they are stored, so that a full disk does not
+     * delay them.
+     */
     synchronized void store() throws IOException, GeneralSecurityException {
         if (!isStored) {
             files.replace(FILE, inUse.toPem().getBytes(StandardCharsets.US_ASCII));
@@ -115,17 +119,20 @@ final class Roots {
         }
     }
 
-    /** Returns the root that managers' certificates come from, with its successor if this manager holds one. */
+    /** Returns the root CA that issues the managers' certificates, with its successor if this manager holds one. */
     synchronized RootAuthority inUse() {
         return inUse;
     }
 
-    /** Returns the next root with its key, if this manager holds it and it has this certificate. */
+    /** Returns the next root CA with its key, if this manager holds one with the given certificate. */
     synchronized Optional<RootAuthority> successor(String certificate) {
         return inUse.successor().filter(next -> next.isOf(certificate));
     }
 
-    /** Whether the file knows of a rotation that the state does not: the log has not been replayed that far. */
+    /**
+     * Returns whether the file records a rotation that the state does not, because the log has not been replayed that
+     * far.
+     */
     synchronized boolean isAheadOfState() {
         return inUse.successor().isPresent() && successor(nextRoot).isEmpty();
     }
@@ -134,14 +141,14 @@ final class Roots {
         return trusted.size() > 1 ? unsealed.or(() -> successor(trusted.getLast())) : Optional.empty();
     }
 
-    /** Returns the root that signs nodes' certificates from now on. */
+    /** Returns the root CA that issues new node certificates. */
     synchronized RootAuthority newest() throws IOException {
         return trusted.size() > 1
                 ? next().orElseThrow(() -> new IOException("this manager does not have the new root CA's key yet"))
                 : inUse;
     }
 
-    /** Returns the join token of a role. During a rotation its secret already comes from the next root. */
+    /** Returns the join token of a role. During a rotation its secret is already derived from the next root CA. */
     synchronized JoinToken token(Role role, int turns) throws IOException, GeneralSecurityException {
         return trusted.size() > 1 && unsealed.isEmpty()
                 ? newest().interimToken(inUse, role, turns)
@@ -152,12 +159,15 @@ final class Roots {
         return nodeKeys;
     }
 
-    /** Returns for how long certificates are to hold. */
+    /** Returns the validity period of new certificates. */
     synchronized Duration certificateLife() {
         return certificateLife;
     }
 
-    /** Returns the seals for the key of the secrets, by root certificate. A root that is being rotated out has none. */
+    /**
+     * Returns the ciphers for the key of the secrets, by root CA certificate. A root CA that is being rotated out has
+     * none.
+     */
     synchronized Map<String, Seal> secretsSeals() throws GeneralSecurityException {
         var seals = new HashMap<String, Seal>();
         if (trusted.size() <= 1 || unsealed.isPresent()) {
@@ -170,7 +180,10 @@ final class Roots {
         return seals;
     }
 
-    /** Returns gossip's keys, the one to use first. Nodes know those of the next root before that is in use. */
+    /**
+     * Returns the gossip keys, the primary key first. Nodes receive the keys of the next root CA before it becomes
+     * active.
+     */
     synchronized List<byte[]> gossipKeys(int removals) throws GeneralSecurityException {
         var keys = new ArrayList<>(inUse.gossipKeys(removals));
         Optional<RootAuthority> next = next();

@@ -26,21 +26,24 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Serves the RPCs that a manager gets on one connection. None runs before the {@link Authorizer} has allowed it. */
+/** Serves a manager's RPCs on one connection. The {@link Authorizer} checks each RPC before it runs. */
 final class RpcHandler implements RpcServer.Callee {
-    /** How long a node waits for news before it asks again: less than a connection may be silent. */
+    /** The maximum duration of a long poll, which is less than the idle timeout of a connection. */
     private static final Duration WATCHED = Duration.ofSeconds(20);
 
     private static final byte[] NOTHING = new byte[0];
 
-    /** Calls that wait and then return keys. A node that is removed or locked out meanwhile must not get those. */
+    /**
+     * The RPCs that block and then return keys. They are authorized again afterwards, because the node may have been
+     * removed or locked out in the meantime.
+     */
     private static final Set<RpcMethod> AUTHORIZED_TWICE =
             Set.of(RpcMethod.RENEW, RpcMethod.SECRET, RpcMethod.ROOT_KEY);
 
     private final Office office;
     private final Authorizer authorizer;
 
-    /** The parts of a manager that its answers need. */
+    /** The components of a manager that serve RPCs. */
     record Office(
             Agreement swarm,
             Consensus consensus,
@@ -70,7 +73,8 @@ final class RpcHandler implements RpcServer.Callee {
                     ? Optional.of(new RpcServer.Client(node, subject.role() == Role.MANAGER))
                     : Optional.empty();
         } catch (IOException e) {
-            return Optional.empty(); // it may still join, or renew its certificate, and else hears why not
+            // The caller may still join or renew its certificate; any other RPC is refused with the reason.
+            return Optional.empty();
         }
     }
 
@@ -98,7 +102,8 @@ final class RpcHandler implements RpcServer.Callee {
             case WATCH -> {
                 office.registrar.seen(node(shown), shown.orElseThrow());
                 byte[] news = watch(node(shown), in.number(), in.raw(), in.number(), !in.isAtEnd() && in.flag());
-                authorizer.requireOwnKey(shown); // a rotation may have begun; a removed node still gets its empty view
+                // A rotation may have started during the poll. A removed node still gets its empty view.
+                authorizer.requireOwnKey(shown);
                 yield news;
             }
             case FIND -> find(in.text());
@@ -109,7 +114,8 @@ final class RpcHandler implements RpcServer.Callee {
             case MEET -> {
                 office.book.learn(in);
                 if (office.swarm.isStopped()) {
-                    throw new IOException("this manager is stopped"); // the caller then reports it as unreachable
+                    // The caller then reports this manager as unreachable.
+                    throw new IOException("this manager is stopped");
                 }
                 yield office.book.toBytes();
             }
@@ -139,22 +145,29 @@ final class RpcHandler implements RpcServer.Callee {
         return authorizer.subject(shown).node();
     }
 
-    // ------------------------------------------------------------------ what it asks for
+    // ------------------------------------------------------------------ RPC methods
 
-    /** @param since a node that has heard of more than this manager has to ask another one */
+    /**
+     * Serves a node's long poll for its assignments.
+     *
+     * @param since the log index of the node's current assignments; if this manager is behind it, the node must try
+     *     another manager
+     */
     private byte[] watch(String node, long since, byte[] known, long life, boolean wantsAllocations)
             throws IOException {
         if (since > 0
                 && office.swarm.read(state ->
                         office.consensus.applied() >= since && state.node(node).isEmpty())) {
-            throw new Refused("node " + node + " is no part of this swarm"); // it joined after a restored backup
+            // The node joined after the backup that was restored.
+            throw new Refused("node " + node + " is no part of this swarm");
         }
         if (office.swarm.read(_ -> office.lives.isCopy(node, life))) {
-            throw new Refused("node " + node + " runs twice, and this one came later: its files are a copy. Stop it,"
-                    + " remove its state directory, and join anew");
+            throw new Refused(
+                    "node " + node + " is running twice, and this process is the clone: its files are a copy. Stop it,"
+                            + " remove its state directory, and join again");
         }
         if (office.consensus.leader().isEmpty()) {
-            throw new IOException("this manager follows no leader: others may know more");
+            throw new IOException("this manager has no leader, so its state may be stale");
         }
         CompletableFuture<Assignments> news = office.swarm.read(state -> office.consensus.applied() < since
                 ? CompletableFuture.<Assignments>failedFuture(new IOException("this manager is behind"))
@@ -163,7 +176,7 @@ final class RpcHandler implements RpcServer.Callee {
         try {
             now = news.get(WATCHED.toMillis(), TimeUnit.MILLISECONDS).toBytes(known);
         } catch (TimeoutException e) {
-            news.cancel(false); // nothing new
+            news.cancel(false); // Nothing has changed.
         } catch (ExecutionException | CancellationException e) {
             throw new IOException(e);
         } catch (InterruptedException e) {
@@ -177,7 +190,12 @@ final class RpcHandler implements RpcServer.Callee {
                 .toBytes();
     }
 
-    /** @param since the index of the node's news: a manager that is behind may not know of its task yet */
+    /**
+     * Returns the content of a secret for a node.
+     *
+     * @param since the log index of the node's current assignments; a manager that is behind it may not know of the
+     *     task yet
+     */
     private byte[] secret(String node, long since, String name) throws IOException {
         if (office.swarm.read(_ -> office.consensus.applied() < since)) {
             throw new IOException("this manager is behind");
@@ -189,12 +207,15 @@ final class RpcHandler implements RpcServer.Callee {
         Optional<NetworkEntry> found = office.swarm.read(state -> state.network(network));
         if (found.isEmpty()) {
             throw new Refused(
-                    "network " + network + " not found: \"overlay-node network create\" makes it, on a manager");
+                    "network " + network + " not found: create it on a manager with \"overlay-node network create\"");
         }
         return found.get().toBytes();
     }
 
-    /** The state is looked at first: a manager that knows of the demotion knows who voted before it. */
+    /**
+     * Returns whether Raft still needs a peer. The state is read first, because a manager that knows of the demotion
+     * also knows the voters before it.
+     */
     private boolean isNeeded(Peer peer) throws IOException {
         boolean isSeated = office.swarm.read(state -> state.node(peer.node())
                 .filter(node -> node.seat() == peer.seat())
@@ -203,8 +224,9 @@ final class RpcHandler implements RpcServer.Callee {
     }
 
     /**
-     * Nodes send their own requests to any manager, and managers forward them to the leader. What only a manager may
-     * request is never forwarded: the leader has to authenticate its sender, as its state is the only current one.
+     * Commits a request. Nodes send their own requests to any manager, which forwards them to the leader. A request
+     * that needs the manager role is never forwarded: the leader must authenticate its sender, because only the
+     * leader's state is current.
      */
     private Outcome decide(Optional<X509Certificate> shown, Request received) throws IOException {
         Subject subject = authorizer.subject(shown);
@@ -212,7 +234,7 @@ final class RpcHandler implements RpcServer.Callee {
         if (isForwarded) {
             authorizer.requireManager(shown);
         }
-        // The sender's clock is ignored, because the state's time never goes back.
+        // The sender's clock is ignored, because the time in the state can never be set back.
         Request request = isForwarded ? received : received.at(office.clock.millis());
         if (!WorkerRequests.isOwn(request)
                 && (subject.role() == Role.MANAGER || office.swarm.read(state -> state.isManager(subject.node())))) {

@@ -13,11 +13,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's part as a manager, which begins and ends as the swarm wants it. With damaged files the node continues as a worker, until the files are whole again or it
- * gets a new seat. One thread settles that; any thread may call the getters.
+ * Starts and stops a node's manager as the node is promoted and demoted. If the manager's files are damaged, the node
+ * continues as a worker until they are repaired or it gets a new Raft ID. One thread reconciles; any thread may call
+ * the getters.
  */
 final class Seating implements Closeable {
-    /** How often damaged files are read again: an operator may have put one back. */
+    /** The interval at which damaged files are checked again, because an operator may have restored them. */
     private static final Duration RECHECK = Duration.ofSeconds(5);
 
     private static final Duration REPAIR_SHOWN_FOR = Duration.ofMinutes(5);
@@ -26,22 +27,26 @@ final class Seating implements Closeable {
     private final Worker worker;
     private final UsedSeat usedSeat;
     private final Host host;
-    private volatile @Nullable Manager manager; // written under this
-    private boolean isClosed; // under this
+    private volatile @Nullable Manager manager; // written while holding this
+    private boolean isClosed; // guarded by this
     private volatile @Nullable Damage damage;
     private volatile @Nullable Repair repair;
     private int recordedSeat;
 
-    /** @param seat the one that the damaged files belong to, as far as is known; 0 if it is not */
+    /**
+     * Damage to the manager's files.
+     *
+     * @param seat the Raft ID that the damaged files belong to; 0 if it is unknown
+     */
     private record Damage(DamagedLog finding, int seat, long recheckAt) {}
 
     private record Repair(String text, long shownUntil) {}
 
     /**
-     * Begins with a manager that was started, or with none.
+     * Creates the reconciler, with a running manager or with none.
      *
-     * @param setup for the next one: the host may have moved since the last
-     * @param worker the same node's
+     * @param setup supplies the configuration of the next manager, because the host's address may change
+     * @param worker the worker of the same node
      */
     Seating(Supplier<Manager.Setup> setup, Worker worker, UsedSeat usedSeat, @Nullable Manager manager) {
         this.setup = setup;
@@ -59,12 +64,13 @@ final class Seating implements Closeable {
         return Optional.ofNullable(damage).map(Damage::finding);
     }
 
-    /** Names a damaged file with the remedy, or one that was recently repaired; empty if there is neither. */
+    /** Describes a damaged file with the remedy, or a recently repaired one; empty if there is neither. */
     String trouble() {
         Optional<DamagedLog> finding = damage();
         Optional<NodeView> view = worker.view();
         if (finding.isPresent() && view.isPresent()) {
-            return "this node cannot manage: " + ManagerDirectory.describe(directory(), finding.get(), view.get());
+            return "this node cannot start its manager: "
+                    + ManagerDirectory.describe(directory(), finding.get(), view.get());
         }
         Repair done = repair;
         return done == null || host.isOver(done.shownUntil()) ? "" : done.text();
@@ -74,7 +80,7 @@ final class Seating implements Closeable {
         return setup.get().directory();
     }
 
-    /** Starts the manager that the node's files are of, if there is one and they are whole. */
+    /** Starts the manager from the node's files, if they exist and are intact. */
     void resume() throws IOException {
         try {
             ManagerDirectory.Checked checked = ManagerDirectory.check(setup.get(), worker.news());
@@ -91,7 +97,7 @@ final class Seating implements Closeable {
             found(e);
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             if (e.getCause() instanceof BindException) {
-                throw e; // The port or address is wrong, and the files are fine.
+                throw e; // The port or address is wrong, and the files are intact.
             }
             found(new DamagedLog("", "cannot be loaded: " + e));
         }
@@ -113,7 +119,7 @@ final class Seating implements Closeable {
         damage = new Damage(finding, seat, host.end(before == null ? Duration.ZERO : RECHECK));
     }
 
-    /** Becomes a manager, or stops to be one, if what the node has heard says so. */
+    /** Starts or stops the manager so that it matches the role in the node's view. */
     void settle(NodeView view) throws IOException {
         Manager now = manager;
         if (now != null && view.seat() != now.seat() && isOutdated(now, view)) {
@@ -134,7 +140,8 @@ final class Seating implements Closeable {
 
     private void recover(Damage known, NodeView view) throws IOException {
         if (view.seat() == 0 || known.seat() > 0 && view.seat() > known.seat()) {
-            ManagerDirectory.remove(directory()); // Nobody relies on what it has promised from that seat.
+            // No other manager relies on the votes and entries of the old Raft ID.
+            ManagerDirectory.remove(directory());
             damage = null;
         } else if (host.isOver(known.recheckAt())) {
             found(known.finding());
@@ -142,7 +149,7 @@ final class Seating implements Closeable {
             if (damage().filter(each -> each.file().equals(ManagerDirectory.ROOT))
                             .isPresent()
                     && view.managers().size() > 1) {
-                rise(view); // The other managers send the root's key, and the log is kept.
+                rise(view); // The other managers send the root CA's key, and the log is kept.
             }
         }
     }
@@ -161,7 +168,10 @@ final class Seating implements Closeable {
         }
     }
 
-    /** A manager may know of its new seat before its worker does, and one that was demoted stays as long as the others need its vote. */
+    /**
+     * Returns whether the running manager must stop. A manager may know its new Raft ID before its worker does, and a
+     * demoted one keeps running while the others need its vote.
+     */
     private boolean isOutdated(Manager here, NodeView view) throws IOException {
         return here.seat() < view.seat() || view.seat() == 0 && !worker.isNeeded(here.seat());
     }
@@ -189,7 +199,7 @@ final class Seating implements Closeable {
         }
     }
 
-    /** Ends the manager. Its files stay. */
+    /** Stops the manager and keeps its files. */
     synchronized void end() throws IOException {
         Manager ended = manager;
         manager = null;

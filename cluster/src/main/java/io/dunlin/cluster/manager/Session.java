@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/** What a worker asks managers with: any of them, and another one if it fails. Any thread. */
+/** Sends a worker's RPCs to any manager, and fails over to the next one. Thread-safe. */
 final class Session implements Closeable {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -34,11 +34,12 @@ final class Session implements Closeable {
     private final Set<InetSocketAddress> failing = ConcurrentHashMap.newKeySet();
 
     /**
-     * For one node.
+     * Creates the session of one node.
      *
-     * @param tls asked for each connection, as certificates are renewed
-     * @param managers where they are now, in tiers: a tier is tried only when all earlier ones have failed
-     * @param patience how long a change may take
+     * @param tls supplies the context for each new connection, because certificates are renewed
+     * @param managers supplies the managers' current addresses in tiers: a tier is tried only when all earlier ones
+     *     have failed
+     * @param patience the timeout of a change
      */
     Session(
             String node,
@@ -54,10 +55,10 @@ final class Session implements Closeable {
     }
 
     /**
-     * Asks for a change, until it is answered.
+     * Commits a command, retrying until it has an outcome.
      *
-     * @throws Refused if managers do not take it from this node, or cannot decide
-     * @throws IOException if no manager is reached: whether it was done is open
+     * @throws Refused if the managers do not accept it from this node, or have no quorum
+     * @throws IOException if no manager is reachable; the command may or may not have taken effect
      */
     Outcome change(Command command) throws IOException {
         Request request = requests.next(command);
@@ -72,7 +73,7 @@ final class Session implements Closeable {
         }
     }
 
-    /** Calls one manager after the other, until one answers or the time is up. */
+    /** Tries the managers repeatedly, until one responds or the timeout expires. */
     ByteReader ask(byte[] question, Duration limit) throws IOException {
         long end = host.end(limit);
         while (true) {
@@ -89,7 +90,7 @@ final class Session implements Closeable {
         }
     }
 
-    /** Calls each manager at most once, until one answers. */
+    /** Tries each manager at most once, until one responds. */
     ByteReader askOnce(byte[] question, Duration timeout) throws IOException {
         var reasons = new TreeSet<String>();
         for (InetSocketAddress manager : candidates()) {
@@ -101,7 +102,7 @@ final class Session implements Closeable {
                 throw e;
             } catch (IOException e) {
                 if (Thread.currentThread().isInterrupted()) {
-                    throw e; // who closes this node wants no other manager to be asked
+                    throw e; // The node is closing, so no other manager is tried.
                 }
                 failing.add(manager);
                 reasons.add(reason(manager, e));
@@ -109,8 +110,8 @@ final class Session implements Closeable {
         }
         throw new IOException(
                 reasons.isEmpty()
-                        ? "no manager is known: \"overlay-node swarm join MANAGER\" tells this node where one is"
-                        : "no manager answers: " + String.join(", ", reasons));
+                        ? "no manager address is known: provide one with \"overlay-node swarm join MANAGER\""
+                        : "no manager responds: " + String.join(", ", reasons));
     }
 
     private static String reason(InetSocketAddress manager, IOException failure) {
@@ -123,8 +124,8 @@ final class Session implements Closeable {
     }
 
     /**
-     * Returns the managers in the order in which to try them. Each tier is shuffled, so that workers spread out, and with those last
-     * whose last call failed, because an address that is gone costs a connect timeout.
+     * Returns the managers in the order in which to try them. Each tier is shuffled to spread the workers. Managers
+     * whose last call failed come last in their tier, because a dead address costs a connect timeout.
      */
     List<InetSocketAddress> candidates() {
         Set<InetSocketAddress> last = Set.copyOf(failing);
@@ -139,7 +140,7 @@ final class Session implements Closeable {
         return all;
     }
 
-    /** Offers something to one manager after the other, until one takes it. */
+    /** Sends the answer to a query to each manager in turn, until the manager that asked accepts it. */
     void tell(byte[] offer) throws IOException {
         for (InetSocketAddress manager : candidates()) {
             try {
@@ -147,12 +148,12 @@ final class Session implements Closeable {
                     return;
                 }
             } catch (IOException e) {
-                // it has not asked, or does so again
+                // This manager did not send the query, or will resend it.
             }
         }
     }
 
-    /** Drops the connections from the host's old address. */
+    /** Closes the connections from the host's old address. */
     void moved() throws IOException {
         calls.reset();
     }

@@ -18,25 +18,28 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** A node's part in a swarm: what it hears from managers, and how it asks them. Any thread. */
+/** A node's connection to its swarm: it receives assignments from the managers and sends them requests. Thread-safe. */
 public interface SwarmPart {
-    /** This node's id. */
+    /** Returns this node's id. */
     String node();
 
-    /** What this node has heard last; empty until it has heard from a manager for the first time. */
+    /** Returns this node's latest assignments; empty until the first ones arrive. */
     Optional<Assignments> news();
 
-    /** Adds a listener. It hears at once what this node knows, and later each change, on a thread that must not wait for this node. */
+    /**
+     * Adds a listener. It receives the current assignments at once, and then every change, on a thread that it must not
+     * block waiting for this node.
+     */
     void listen(Consumer<Assignments> listener);
 
     /** Removes a listener. */
     void ignore(Consumer<Assignments> listener);
 
     /**
-     * Waits for news.
+     * Waits for assignments that satisfy a condition.
      *
-     * @param isSo what they have to say
-     * @throws IOException if that does not come in time
+     * @param isSo the condition
+     * @throws IOException if the timeout expires
      */
     default Assignments await(Predicate<Assignments> isSo, Duration limit) throws IOException {
         var found = new CompletableFuture<Assignments>();
@@ -49,7 +52,10 @@ public interface SwarmPart {
         try {
             return found.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("no news from the managers" + (trouble().isEmpty() ? "" : ": " + trouble()), e);
+            throw new IOException(
+                    "timed out waiting for an update from the managers"
+                            + (trouble().isEmpty() ? "" : ": " + trouble()),
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
@@ -58,34 +64,37 @@ public interface SwarmPart {
         }
     }
 
-    /** Has questions of managers to this node ({@link Agreement#ask}) answered so from now on, each on a thread of its own. */
+    /**
+     * Sets the handler for the managers' queries to this node ({@link Agreement#ask}). Each query runs on its own
+     * thread.
+     */
     void answer(UnaryOperator<byte[]> answers);
 
-    /** Where managers are. */
+    /** Returns the addresses of the managers. */
     List<InetSocketAddress> managers();
 
-    /** Where a manager is; empty: nobody knows for now. */
+    /** Returns a manager's address; empty if it is unknown. */
     Optional<InetSocketAddress> find(String manager);
 
-    /** Whether the swarm has removed this node, for good. */
+    /** Returns whether the swarm has removed this node, which is permanent. */
     boolean isRemoved();
 
-    /** Says why this node hears nothing from managers, or cannot be one; empty if all is well. */
+    /** Returns why this node has no contact with the managers or cannot run its own manager; empty if it is healthy. */
     String trouble();
 
-    /** This node as a manager; empty: it is none, or not yet. */
+    /** Returns this node's manager; empty if the node is a worker or its manager has not started yet. */
     Optional<? extends Agreement> manager();
 
     /**
-     * This node as a manager, for those who need one.
+     * Returns this node's manager, after it has caught up with its stored log.
      *
-     * @throws Refused if it is none
+     * @throws Refused if this node is not a manager
      */
     default Agreement requireManager() throws IOException {
         Optional<? extends Agreement> here = manager();
         if (here.isEmpty()) {
             throw new Refused("this node is not a swarm manager: workers can neither view nor change"
-                    + " the swarm. Ask one of the managers, "
+                    + " the swarm. Run the command on one of the managers, "
                     + managers().stream()
                             .map(each -> each.getHostString() + ":" + each.getPort())
                             .toList()
@@ -96,24 +105,24 @@ public interface SwarmPart {
     }
 
     /**
-     * Has something changed.
+     * Commits a command and returns its outcome.
      *
-     * @throws Refused if managers do not take it from this node, or cannot decide
-     * @throws IOException if no manager is reached: whether it was done is open
+     * @throws Refused if the managers do not accept it from this node, or have no quorum
+     * @throws IOException if no manager is reachable; the command may or may not have taken effect
      */
     Outcome change(Command command) throws IOException;
 
     /**
-     * Finds a network, whether this node takes part in it or not.
+     * Looks up a network, whether or not this node has joined it.
      *
-     * @throws Refused if there is none
+     * @throws Refused if the network does not exist
      */
     NetworkEntry network(String name) throws IOException;
 
     /**
-     * Asks any manager for the content of a secret. That needs no quorum.
+     * Fetches the content of a secret from any manager. This needs no quorum.
      *
-     * @throws Refused unless this node is to run a task that gets it
+     * @throws Refused unless a task that uses the secret is assigned to this node
      */
     byte[] secret(String name) throws IOException;
 }

@@ -6,15 +6,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Remembers, outside the manager's directory, the seat that this node has voted from. Without it a manager whose directory is gone could not be told from one that was
- * just promoted, and it would vote again with an empty log.
+ * Stores, outside the manager's directory, the Raft ID under which this node last voted. Without it, a manager that has
+ * lost its directory would look like a newly promoted one, and would vote again with an empty log.
  *
- * @param directory the worker's
+ * @param directory the worker's directory
  */
 record UsedSeat(Path directory) {
     private static final String FILE = "seat";
 
-    /** Returns 0 if there is none, or if the file is damaged. */
+    /** Returns the stored Raft ID; 0 if there is none or the file is damaged. */
     int read() throws IOException {
         try (var files = new DiskFiles(directory)) {
             return files.read(FILE)

@@ -18,14 +18,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 import javax.crypto.AEADBadTagException;
 
-/** Seals secrets for the managers' log, and opens them for the nodes whose tasks need them. The log never has one in the clear, nor their key. Any thread. */
+/**
+ * Encrypts secrets for the Raft log, and decrypts them for the nodes whose tasks use them. The log never contains a
+ * secret or its key in plaintext. Thread-safe.
+ */
 record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
     interface RootSeals {
-        /** Returns the seal of each root that this manager has, by the roots' certificates. */
+        /** Returns the cipher of each root CA that this manager holds, by root CA certificate. */
         Map<String, Seal> get() throws GeneralSecurityException;
     }
 
-    /** Encrypts a secret. The first one makes the swarm's key. */
+    /** Encrypts a secret. The swarm's key is created with the first secret. */
     String seal(String name, byte[] content) throws IOException {
         try {
             if (sealedKey().isEmpty()) {
@@ -43,13 +46,14 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
 
     private void makeKey() throws IOException, GeneralSecurityException {
         Manager.require(swarm.change(new Command.RaiseLevel(ClusterState.OF_SECRETS)));
-        // If this is refused, another manager was first, and its key does as well.
+        // If this is refused, another manager has created a key first, which serves equally well.
         var _ = swarm.change(sealed(Identifiers.next(random), Seal.newKey(random), roots.get()));
     }
 
     /**
-     * Returns the command that starts a rotation to this root. It adds a new key for future secrets, and seals all keys
-     * for the new root only. Existing secrets keep their key: a former manager knows their content anyway.
+     * Returns the command that starts a rotation to this root CA. It adds a new key for future secrets, and encrypts
+     * all keys for the new root CA only. Existing secrets keep their key, because a former manager knows their content
+     * anyway.
      */
     Command.RotateRoot rotation(RootAuthority next) throws IOException, GeneralSecurityException {
         Optional<SealSecretsKey> before = sealedKey();
@@ -71,7 +75,7 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
         return new SealSecretsKey(id, byRoot);
     }
 
-    /** Returns the keys of the secrets, one after the other, the newest first. */
+    /** Returns the concatenated keys of the secrets, newest first. */
     private byte[] key() throws IOException, GeneralSecurityException {
         SealSecretsKey key = swarm.find(state -> state.secrets().key());
         for (Map.Entry<String, Seal> root : roots.get().entrySet()) {
@@ -80,17 +84,17 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
                 return root.getValue().open(key.id(), sealed);
             }
         }
-        throw new IOException("this manager has no root that opens the swarm's secrets");
+        throw new IOException("this manager holds no root CA that can decrypt the swarm's secrets");
     }
 
     /**
      * Decrypts a secret for a node.
      *
-     * @throws Refused unless the node is to run a task that gets this secret
+     * @throws Refused unless a task that uses the secret is assigned to the node
      */
     byte[] open(String node, String name) throws IOException {
         SecretEntry secret = swarm.read(state -> state.secrets().named(name).filter(_ -> isNeeded(state, node, name)))
-                .orElseThrow(() -> new Refused("no task of this node gets secret " + name));
+                .orElseThrow(() -> new Refused("no task on this node uses secret " + name));
         try {
             return decrypt(key(), secret);
         } catch (GeneralSecurityException e) {
@@ -99,7 +103,7 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
     }
 
     private static byte[] decrypt(byte[] keys, SecretEntry secret) throws GeneralSecurityException {
-        var failure = new GeneralSecurityException("none of the swarm's keys opens it");
+        var failure = new GeneralSecurityException("none of the swarm's keys decrypts the secret");
         for (int at = 0; at < keys.length; at += Seal.KEY_BYTES) {
             try {
                 return new Seal(Arrays.copyOfRange(keys, at, at + Seal.KEY_BYTES)).open(secret.name(), secret.sealed());

@@ -16,20 +16,20 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Nodes that wait for news. For the thread that the state belongs to. */
+/** The pending long polls of nodes for their assignments. Not thread-safe: confined to the manager's thread. */
 final class Watches {
     private final Function<NodeView, Assignments> news;
     private final Map<String, Watch> waiting = new HashMap<>();
 
-    /** Questions to nodes that go with their next news. */
+    /** The queries to deliver with each node's next response, by node id. */
     private final Map<String, List<byte[]>> errands = new HashMap<>();
 
-    /** How often each node has asked. */
+    /** The number of polls of each node so far. */
     private final Map<String, Long> asked = new HashMap<>();
 
     /**
-     * The views of nodes that were answered only because another node's allocations changed. They ask again at once, and
-     * deriving all their views again would cost time in proportion to nodes times endpoints.
+     * The views of nodes that got a response only because another node's allocations changed. They poll again at once,
+     * and recomputing all their views would take time proportional to nodes times endpoints.
      */
     private final Map<String, NodeView> unchangedViews = new HashMap<>();
 
@@ -41,15 +41,20 @@ final class Watches {
             Optional<List<NetworkAllocations>> allocations,
             CompletableFuture<Assignments> answer) {}
 
-    /** @param news what a node is told beside its view */
+    /**
+     * Creates an empty set of polls.
+     *
+     * @param news builds a node's assignments from its view
+     */
     Watches(Function<NodeView, Assignments> news) {
         this.news = news;
     }
 
     /**
-     * What a node has to know, as soon as that is not what it knows. Fails for a node that this manager has not heard of: one that has just joined asks another manager, or later.
+     * Returns a future that completes with a node's assignments as soon as they differ from those it has. It fails for
+     * a node that this manager does not know yet; a node that has just joined then retries or tries another manager.
      *
-     * @param known {@linkplain Assignments#digest() digest} of what it has; empty: nothing
+     * @param known the {@linkplain Assignments#digest() digest} of the node's current assignments; empty if it has none
      * @param wantsAllocations whether the node's version can read allocations
      */
     CompletableFuture<Assignments> next(ClusterState state, String node, byte[] known, boolean wantsAllocations) {
@@ -66,17 +71,19 @@ final class Watches {
         var watch = new Watch(now, wantsAllocations, allocations, new CompletableFuture<>());
         Watch before = waiting.put(node, watch);
         if (before != null) {
-            before.answer().cancel(false); // it asks again, as its connection broke
+            before.answer().cancel(false); // The node is polling again because its connection broke.
         }
         return watch.answer();
     }
 
-    /** The same for a node of version 0.2.0, which cannot read allocations. */
+    /** Returns the next assignments for a node of version 0.2.0, which cannot read allocations. */
     CompletableFuture<Assignments> next(ClusterState state, String node, byte[] known) {
         return next(state, node, known, false);
     }
 
-    /** Keeps a question for a node that waits here, and answers the node at once. */
+    /**
+     * Queues a query for a node and completes its poll at once. Returns false if the node is not polling this manager.
+     */
     boolean carry(String node, byte[] errand) {
         if (!waiting.containsKey(node)) {
             return false;
@@ -86,18 +93,18 @@ final class Watches {
         return true;
     }
 
-    /** Takes out the questions for a node. */
+    /** Removes and returns the queued queries for a node. */
     List<byte[]> errands(String node) {
         List<byte[]> all = errands.remove(node);
         return all == null ? List.of() : all;
     }
 
-    /** Returns how often these nodes have asked so far. */
+    /** Returns the number of polls of each of these nodes so far. */
     Map<String, Long> asked(Collection<String> nodes) {
         return nodes.stream().collect(Collectors.toMap(node -> node, node -> asked.getOrDefault(node, 0L)));
     }
 
-    /** Answers these nodes with what they know already. Those that are alive ask again at once. */
+    /** Completes the polls of these nodes with unchanged assignments. Live nodes poll again at once. */
     void answer(Collection<String> nodes) {
         for (String node : nodes) {
             Watch watch = waiting.remove(node);
@@ -107,13 +114,16 @@ final class Watches {
         }
     }
 
-    /** Something has changed for these nodes, or may have. */
+    /**
+     * Completes the polls of the nodes whose assignments have changed. The predicate selects the nodes whose view may
+     * be affected.
+     */
     void changed(ClusterState state, Predicate<String> concerned) {
         unchangedViews.keySet().removeIf(concerned);
         waiting.entrySet().removeIf(each -> {
             Watch watch = each.getValue();
             if (watch.answer().isDone()) {
-                return true; // nobody waits for it
+                return true; // The poll was cancelled or has timed out.
             }
             boolean isConcerned = concerned.test(each.getKey());
             NodeView now = isConcerned ? Views.of(state, each.getKey()) : watch.known();

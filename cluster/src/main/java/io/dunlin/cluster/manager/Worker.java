@@ -31,8 +31,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A node's part in its swarm, managers included: it hears from any manager what was decided for it, and keeps that on disk, so that it starts without one. It renews its
- * certificate in time, and also late.
+ * The worker side of a swarm node, which runs on managers too. It polls any manager for its assignments and stores them
+ * on disk, so that it can restart without a manager. It renews its certificate when that is due, and even after it has
+ * expired.
  */
 public final class Worker implements Closeable {
     private static final String NEWS = "news";
@@ -41,12 +42,12 @@ public final class Worker implements Closeable {
     private static final byte[] NEWEST_LEVEL =
             new ByteWriter().small(ClusterState.NEWEST_LEVEL).toBytes();
 
-    /** A manager answers after 20 s, also if nothing has changed. */
+    /** The timeout of a long poll. A manager responds after 20 s even if nothing has changed. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final Duration PAUSE = Duration.ofMillis(500);
 
-    /** Between two rounds over managers that are unreachable or have no leader. */
+    /** The delay between two rounds over managers that are unreachable or have no leader. */
     private static final Duration RETRY = Duration.ofMillis(100);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -56,7 +57,7 @@ public final class Worker implements Closeable {
     private final WorkerCredentials credentials;
     private final ManagerContact contact;
 
-    /** Tells managers this process from another one that runs with a copy of its files. */
+    /** A random number by which managers distinguish this process from a clone that runs with a copy of its files. */
     private final long life;
 
     private final Session session;
@@ -64,15 +65,16 @@ public final class Worker implements Closeable {
     private volatile Optional<Assignments> news;
     private volatile String renewalTrouble = "";
     private volatile UnaryOperator<byte[]> answers = _ -> new byte[0];
-    private byte[] delivered = new byte[0]; // the news that the listener got last; confined to the follower
+    // the assignments that the listener last received; confined to the follower thread
+    private byte[] delivered = new byte[0];
 
     /**
-     * What a worker runs on.
+     * The configuration of a worker.
      *
-     * @param directory for its files, and no others
-     * @param book where managers are
-     * @param patience how long a change may take
-     * @param listener hears what this node has to know, on a thread of the worker's, whenever it has changed
+     * @param directory the directory that holds only this worker's files
+     * @param book the addresses of the managers
+     * @param patience the timeout of a change
+     * @param listener receives the node's assignments whenever they change, on a thread of the worker
      */
     public record Setup(
             Path directory, AddressBook book, Host host, Duration patience, Consumer<Assignments> listener) {}
@@ -88,31 +90,34 @@ public final class Worker implements Closeable {
         this.follower = Thread.ofVirtual().name("dunlin-follower").unstarted(this::follow);
     }
 
-    /** Begins with what the node got when it joined. */
+    /** Starts the worker of a node that has just joined. */
     public static Worker begin(Setup setup, Member member) throws IOException {
         member.tell(setup.book());
         return begin(setup, member.credentials());
     }
 
-    /** Begins with a certificate that the node has already. */
+    /** Starts a new worker with existing credentials. */
     static Worker begin(Setup setup, Credentials own) throws IOException {
         var files = new WorkerFiles(setup.directory(), setup.host());
-        // The credentials come last: their file is what marks the directory as a member's.
-        files.write(LEVEL, NEWEST_LEVEL); // the node joined with it
+        // The credentials are written last, because their file marks the directory as a member's.
+        files.write(LEVEL, NEWEST_LEVEL); // The node joined with this format level.
         files.write(MANAGERS, setup.book().toBytes());
         var worker = new Worker(setup, files, WorkerCredentials.create(files, setup.host(), own), Optional.empty());
         worker.follower.start();
         return worker;
     }
 
-    /** Whether a directory has the files of a node that joined a swarm. */
+    /** Returns whether a directory contains the files of a node that has joined a swarm. */
     public static boolean isThere(Path directory) throws IOException {
         try (var files = new DiskFiles(directory)) {
             return files.read(WorkerCredentials.FILE).isPresent();
         }
     }
 
-    /** Begins again with what its files have, and tells that first: no manager is needed for it. */
+    /**
+     * Restarts a worker from its files, and passes the stored assignments to the listener. No manager needs to be
+     * reachable.
+     */
     public static Worker resume(Setup setup) throws IOException {
         var files = new WorkerFiles(setup.directory(), setup.host());
         WorkerCredentials credentials = WorkerCredentials.load(files, setup.host());
@@ -121,7 +126,8 @@ public final class Worker implements Closeable {
             try {
                 setup.book().learn(new ByteReader(bytes));
             } catch (MalformedBytes e) {
-                // Damaged, or of another version. If that leaves no address, trouble() says so and names the remedy.
+                // The file is damaged or from another version. If that leaves no address, trouble() reports it with the
+                // remedy.
             }
         });
         var worker = new Worker(setup, files, credentials, kept);
@@ -134,20 +140,21 @@ public final class Worker implements Closeable {
         try {
             return Optional.of(Assignments.read(bytes));
         } catch (MalformedBytes e) {
-            return Optional.empty(); // Damaged, or of another version: the managers send it again.
+            // The file is damaged or from another version. The managers send the assignments again.
+            return Optional.empty();
         }
     }
 
     /**
-     * Finds the managers at new addresses. Whoever answers there proves with its certificate which manager of this swarm
-     * it is, and this node keeps its identity.
+     * Finds the managers at new addresses. Each peer proves with its certificate which manager of this swarm it is, and
+     * this node keeps its identity.
      *
-     * @throws io.dunlin.cluster.identity.Untrusted if no manager of this swarm answers, but another swarm's does
+     * @throws io.dunlin.cluster.identity.Untrusted if only managers of another swarm respond
      * @throws Refused if the managers have removed this node, or do not know it
-     * @throws IOException if nobody answers
+     * @throws IOException if no manager responds
      */
     public void findManagers(Collection<InetSocketAddress> addresses) throws IOException {
-        IOException failure = new IOException("no manager is named");
+        IOException failure = new IOException("no manager address was given");
         boolean isFound = false;
         for (InetSocketAddress address : addresses) {
             try (Link link = Link.connect(address, credentials.tls(), CONNECT_TIMEOUT)) {
@@ -162,7 +169,7 @@ public final class Worker implements Closeable {
                 }
             } catch (Refused e) {
                 throw new Refused(ManagerContact.explain(e));
-            } catch (IOException e) { // Also from a manager that was found, but has no leader yet.
+            } catch (IOException e) { // This is also thrown for a manager that was found but has no leader yet.
                 failure = failure instanceof Untrusted ? failure : e;
             }
         }
@@ -170,10 +177,13 @@ public final class Worker implements Closeable {
             throw failure;
         }
         keepManagers();
-        session.moved(); // A call to an old address may still wait for its timeout.
+        session.moved(); // A call to an old address may still be waiting for its timeout.
     }
 
-    /** The known addresses: first those of the current managers, then those of nodes that were or may have become one. */
+    /**
+     * Returns the known addresses in two tiers: the current managers, then the nodes that were or may have become
+     * managers.
+     */
     private List<List<InetSocketAddress>> managers() {
         List<InetSocketAddress> current = view().stream()
                 .flatMap(view -> view.managers().stream())
@@ -186,34 +196,34 @@ public final class Worker implements Closeable {
                         .toList());
     }
 
-    /** Drops the connections from the host's old address. */
+    /** Closes the connections from the host's old address. */
     void moved() throws IOException {
         session.moved();
     }
 
-    /** Whether the swarm has removed this node, for good. */
+    /** Returns whether the swarm has removed this node, which is permanent. */
     boolean isRemoved() {
         return contact.isRemoved();
     }
 
-    /** This node's id. */
+    /** Returns this node's id. */
     public String node() {
         return credentials.current().subject().node();
     }
 
-    /** What this node has heard last; empty until it has heard from a manager for the first time. */
+    /** Returns this node's latest assignments; empty until the first ones arrive. */
     public Optional<Assignments> news() {
         return news;
     }
 
-    /** What this node knows of its swarm. */
+    /** Returns this node's view of the swarm; empty until the first assignments arrive. */
     public Optional<NodeView> view() {
         return news.map(Assignments::view);
     }
 
     /**
-     * Says what is wrong: the node reaches no manager, the managers have removed it or do not know it, its certificate
-     * cannot be renewed, or its files cannot be written. Empty if all is well.
+     * Returns the worker's current errors: no manager is reachable, the managers have removed the node or do not know
+     * it, its certificate cannot be renewed, or its files cannot be written. Empty if it is healthy.
      */
     public String trouble() {
         String lost = contact.trouble();
@@ -223,27 +233,27 @@ public final class Worker implements Closeable {
     }
 
     /**
-     * Asks for a change, until it is answered.
+     * Commits a command, retrying until it has an outcome.
      *
-     * @throws io.dunlin.cluster.rpc.Refused if managers do not take it from this node, or cannot decide
-     * @throws IOException if no manager is reached: whether it was done is open
+     * @throws io.dunlin.cluster.rpc.Refused if the managers do not accept it from this node, or have no quorum
+     * @throws IOException if no manager is reachable; the command may or may not have taken effect
      */
     public Outcome change(Command command) throws IOException {
         return session.change(command);
     }
 
     /**
-     * Finds a network, whether this node takes part in it or not.
+     * Looks up a network, whether or not this node has joined it.
      *
-     * @param name or its id
-     * @throws io.dunlin.cluster.rpc.Refused if there is none
+     * @param name the network's name or id
+     * @throws io.dunlin.cluster.rpc.Refused if the network does not exist
      */
     public NetworkEntry network(String name) throws IOException {
         byte[] question = new ByteWriter().constant(RpcMethod.FIND).text(name).toBytes();
         return NetworkEntry.read(session.ask(question, setup.patience()));
     }
 
-    /** Asks for the content of a secret that a task of this node gets. */
+    /** Fetches the content of a secret that a task on this node uses. */
     byte[] secret(String name) throws IOException {
         long since = news().map(Assignments::index).orElse(0L);
         byte[] question = new ByteWriter()
@@ -254,24 +264,27 @@ public final class Worker implements Closeable {
         return session.ask(question, setup.patience()).raw();
     }
 
-    /** Whether other managers may still need the vote that this node had from a seat. */
+    /** Returns whether the other managers may still need this node's vote under a Raft ID. */
     boolean isNeeded(int seat) throws IOException {
         byte[] question = new ByteWriter().constant(RpcMethod.NEED).small(seat).toBytes();
         return session.ask(question, setup.patience()).flag();
     }
 
-    /** Gets another certificate, and for one that was promoted what it needs to {@linkplain Member#manage manage}. */
+    /**
+     * Renews the certificate. A promoted node also receives the data that it needs to {@linkplain Member#manage start a
+     * manager}.
+     */
     public Member renew() throws IOException {
         Credentials before = credentials.current();
         Member renewed = credentials.renew(session.candidates());
         if (before.isOfEarlierRoot()
                 || !before.roots().equals(credentials.current().roots())) {
-            session.moved(); // a CA rotation waits until the new certificate is used on a connection
+            session.moved(); // A root CA rotation waits until the new certificate is used on a connection.
         }
         return renewed;
     }
 
-    // ------------------------------------------------------------------ what was decided
+    // ------------------------------------------------------------------ following the managers
 
     private void follow() {
         while (!Thread.currentThread().isInterrupted()) {
@@ -288,15 +301,18 @@ public final class Worker implements Closeable {
                 pause(PAUSE);
             } catch (IOException e) {
                 contact.failed(e);
-                pause(RETRY); // what this node knows holds until it hears more
-            } catch (RuntimeException | OutOfMemoryError e) { // an unreadable or huge view, or a failing listener
+                pause(RETRY); // The current assignments stay in effect until new ones arrive.
+                // The view is unreadable or huge, or a listener has failed.
+            } catch (RuntimeException | OutOfMemoryError e) {
                 contact.failed(e);
                 pause(PAUSE);
             }
         }
     }
 
-    /** Returns false if the certificate needs a renewal that failed. The node follows its managers all the same. */
+    /**
+     * Renews the certificate if it is due. Returns false if that failed; the node keeps following its managers anyway.
+     */
     private boolean renewIfDue() {
         Credentials own = credentials.current();
         try {
@@ -315,7 +331,7 @@ public final class Worker implements Closeable {
         try {
             setup.host().pause(time);
         } catch (IOException e) {
-            // closed
+            // The worker was closed.
         }
     }
 
@@ -325,18 +341,22 @@ public final class Worker implements Closeable {
                 .number(news.map(Assignments::index).orElse(0L))
                 .raw(knownDigest)
                 .number(life)
-                .flag(true) // asks for allocations; managers of 0.2.0 ignore it
+                .flag(true) // Requests allocations. Managers of version 0.2.0 ignore this flag.
                 .toBytes();
     }
 
-    /** @param mayWait whether to wait for a change; otherwise the manager answers at once, with the whole view */
+    /**
+     * Polls a manager once for new assignments.
+     *
+     * @param mayWait whether to wait for a change; otherwise the manager responds at once, with the whole view
+     */
     private void hear(boolean mayWait) throws IOException {
         byte[] known = news.filter(_ -> mayWait).map(Assignments::digest).orElse(new byte[0]);
         ByteReader answer = session.askOnce(watch(known), PATIENCE);
         byte[] told = answer.raw();
         setup.book().learn(answer);
         keepManagers();
-        if (!answer.isAtEnd()) { // managers of before ask nothing
+        if (!answer.isAtEnd()) { // Managers of earlier versions send no queries.
             answer.all(ByteReader::raw).forEach(this::answer);
         }
         if (told.length > 0) {
@@ -355,12 +375,12 @@ public final class Worker implements Closeable {
         }
     }
 
-    /** See {@link SwarmPart#answer}. */
+    /** Sets the handler for the managers' queries; see {@link SwarmPart#answer}. */
     void answer(UnaryOperator<byte[]> other) {
         answers = other;
     }
 
-    /** Answers a question of a manager, which is one of those that the node knows. */
+    /** Handles a query on its own thread, and sends the answer to the manager that asked. */
     private void answer(byte[] errand) {
         Thread.ofVirtual().name("dunlin-errand").start(() -> {
             try {
@@ -373,12 +393,12 @@ public final class Worker implements Closeable {
                         .toBytes();
                 session.tell(answer);
             } catch (IOException | RuntimeException e) {
-                // whoever asked does so again, or gives up
+                // The manager resends the query or times out.
             }
         });
     }
 
-    /** Tells managers once that this node's program knows another format level than the one that joined. */
+    /** Reports this version's highest format level to the managers, once after each upgrade or downgrade. */
     private void announceLevel() throws IOException {
         if (!Arrays.equals(files.read(LEVEL).orElse(new byte[0]), NEWEST_LEVEL)
                 && change(new Command.SetLevel(node(), ClusterState.NEWEST_LEVEL)) instanceof Outcome.Done) {

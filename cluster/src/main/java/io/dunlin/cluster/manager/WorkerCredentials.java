@@ -12,7 +12,7 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 
-/** A node's key, certificate and trusted roots, with their file and their renewal. Thread-safe. */
+/** Stores and renews a node's key, certificate and trusted root CAs. Thread-safe. */
 final class WorkerCredentials {
     static final String FILE = "credentials.pem";
 
@@ -38,7 +38,8 @@ final class WorkerCredentials {
     static WorkerCredentials load(WorkerFiles files, Host host) throws IOException {
         Path file = files.path(FILE);
         byte[] pem = files.read(FILE)
-                .orElseThrow(() -> new IOException(file.getParent() + " is of no node that joined a swarm"));
+                .orElseThrow(
+                        () -> new IOException(file.getParent() + " does not belong to a node that has joined a swarm"));
         try {
             return new WorkerCredentials(files, host, Credentials.read(new String(pem, StandardCharsets.US_ASCII)));
         } catch (IOException | IllegalArgumentException e) {
@@ -46,7 +47,10 @@ final class WorkerCredentials {
         }
     }
 
-    /** A manager has a second certificate for the same node, and must not be told to remove the swarm's only state. */
+    /**
+     * Returns the remedy for damaged credentials. A manager has a second certificate for the same node, and must not be
+     * told to remove the swarm's only state.
+     */
     private static String remedy(Path file) {
         Path ofManager =
                 file.resolveSibling(Path.of("..", Membership.MANAGER, FILE)).normalize();
@@ -82,7 +86,7 @@ final class WorkerCredentials {
 
     /** Gets a new certificate from the first of these managers that issues one. */
     synchronized Member renew(List<InetSocketAddress> managers) throws IOException {
-        IOException last = new IOException("no manager is known");
+        IOException last = new IOException("no manager address is known");
         for (InetSocketAddress manager : managers) {
             Member member;
             try {
@@ -108,7 +112,7 @@ final class WorkerCredentials {
         throw last;
     }
 
-    /** Trusts these roots from now on. During a CA rotation both the old and the new root are among them. */
+    /** Trusts these root CAs from now on. During a rotation they include both the old and the new one. */
     synchronized void trust(List<String> roots) throws IOException {
         Credentials next = own.trust(roots);
         if (!next.roots().equals(own.roots())) {

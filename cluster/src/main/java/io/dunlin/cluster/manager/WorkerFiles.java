@@ -75,7 +75,7 @@ final class WorkerFiles implements Closeable {
         }
     }
 
-    /** Returns whether nothing is left to write. */
+    /** Writes the pending files. Returns whether all of them were written. */
     private synchronized boolean flush() {
         String failure = "";
         for (Map.Entry<String, byte[]> each : List.copyOf(new LinkedHashMap<>(pending).entrySet())) {
@@ -102,7 +102,7 @@ final class WorkerFiles implements Closeable {
         }
     }
 
-    /** Says which file cannot be written, and why. Empty if all files are up to date. */
+    /** Returns which file cannot be written, and why; empty if all files are up to date. */
     String trouble() {
         return trouble;
     }

@@ -1,6 +1,7 @@
 /**
- * The managers of a swarm as they run: {@link io.dunlin.cluster.manager.Manager} decides with the others and lets nodes in, {@link
- * io.dunlin.cluster.manager.Joining} is how those come, and {@link io.dunlin.cluster.manager.Worker} how they take part.
+ * The managers and workers of a running swarm. {@link io.dunlin.cluster.manager.Manager} replicates the cluster state
+ * and admits nodes, {@link io.dunlin.cluster.manager.Joining} joins a swarm, and
+ * {@link io.dunlin.cluster.manager.Worker} receives a node's assignments.
  */
 @NullMarked
 package io.dunlin.cluster.manager;

@@ -27,11 +27,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A manager's part in deciding. All managers apply the same requests in the same order, and a request is answered once most of them have it on their disks. Any thread may ask;
- * {@link #state()} belongs to the executor's. After a failure, such as a full disk, the {@link Supervisor} restarts it.
+ * A manager's Raft replica. All managers apply the same requests in the same order, and a request is committed once a
+ * majority has stored it. Thread-safe, except that {@link #state()} is confined to the executor's thread. After a
+ * failure, such as a full disk, the {@link Supervisor} restarts the Raft member.
  */
 public final class Consensus {
-    /** Managers hear their leader each second, and each other as often where there is none. */
+    /**
+     * A peer that has sent nothing for this long is unreachable. The leader sends a heartbeat every second, and without
+     * a leader the managers request votes as often.
+     */
     private static final Duration SILENCE = Duration.ofSeconds(5);
 
     private final Seat seat;
@@ -44,12 +48,13 @@ public final class Consensus {
     private volatile long ledMillis = Long.MIN_VALUE;
 
     /**
-     * What a manager runs on.
+     * The dependencies of a replica, which a simulation can replace.
      *
-     * @param clock one that nobody sets
-     * @param executor one thread
-     * @param send delivers bytes to a manager, or loses them
-     * @param changed hears of each change, on the executor's thread, and which nodes it may concern
+     * @param clock a monotonic clock
+     * @param executor a single-threaded executor
+     * @param send the transport, which may lose messages
+     * @param changed is called on the executor's thread after each change, with a predicate for the nodes that it may
+     *     affect
      */
     public record Surroundings(
             Clock clock,
@@ -59,7 +64,7 @@ public final class Consensus {
             ManagerFiles files,
             BiConsumer<ClusterState, Predicate<String>> changed) {}
 
-    /** Sends to other managers. */
+    /** Sends Raft messages to other managers. */
     @FunctionalInterface
     public interface Sender {
         void send(Peer to, byte[] message);
@@ -75,7 +80,7 @@ public final class Consensus {
     }
 
     /**
-     * The seat that a manager's files are of; empty if there are none.
+     * Returns the Raft identity that is stored in a manager's files; empty if there is none.
      *
      * @throws DamagedLog if the vote is damaged
      */
@@ -84,11 +89,12 @@ public final class Consensus {
     }
 
     /**
-     * Checks a manager's log against what its node knows from elsewhere. One of several voters may simply be behind, but the only voter must have every
-     * committed entry. This also covers files without a watermark, and a directory that was replaced by an older copy.
+     * Checks a manager's log against an index that its node knows to be committed. One of several voters may simply lag
+     * behind, but a sole voter must have every committed entry. This also covers files without a watermark, and a
+     * directory that was replaced by an older copy.
      *
      * @param committed the index of an entry that is known to be committed
-     * @throws DamagedLog if the files have lost something
+     * @throws DamagedLog if the files have lost data
      */
     public static void verify(ManagerFiles files, long committed) throws IOException {
         var log = new StoredLog(files);
@@ -98,10 +104,10 @@ public final class Consensus {
     }
 
     /**
-     * Starts a manager with what its files have. Where they are of another seat, or of none, it begins anew: a founder decides at once, others wait until they are
-     * added.
+     * Starts a replica from its files. If there are none, or they belong to another Raft identity, it starts with an
+     * empty log: the founder can commit at once, and other managers wait until the leader adds them.
      *
-     * @throws DamagedLog if its files have lost something
+     * @throws DamagedLog if the files have lost data
      */
     public static Consensus start(Seat seat, Surroundings around) throws IOException {
         return start(seat, around, Limits.DEFAULT);
@@ -121,9 +127,9 @@ public final class Consensus {
     }
 
     /**
-     * Takes what another manager sent. What is no message of one is left out.
+     * Handles a message from another manager. Malformed and misaddressed messages are dropped.
      *
-     * @param from the node that sent it, which is to speak for itself alone
+     * @param from the id of the authenticated node, which must match the sender in the message
      */
     public void receive(String from, byte[] message) {
         try {
@@ -132,7 +138,7 @@ public final class Consensus {
             var sender = (Peer) content.getSender();
             if (received.to().equals(seat.self())
                     && content.getGroupId().equals(seat.group())
-                    && sender.node().equals(from)) { // MicroRaft looks at none of it
+                    && sender.node().equals(from)) { // MicroRaft checks none of these fields.
                 heard.put(sender, clock.millis());
                 if (content instanceof AppendEntriesRequest || content instanceof InstallSnapshotRequest) {
                     ledMillis = clock.millis();
@@ -142,18 +148,20 @@ public final class Consensus {
                 PreVotes.laterTerm(content, node.getTerm().getTerm()).ifPresent(node::handle);
             }
         } catch (MalformedBytes e) {
-            // of a later version: this manager falls behind until it is upgraded, and says so by its level
+            // The message is from a later version. This manager lags behind until it is upgraded, which its format
+            // level shows.
         }
     }
 
     /**
-     * Asks for a change. It fails where this manager does not lead, or stops to: whether the request took effect is open then, and whoever asks sends it again.
+     * Proposes a request. The future fails if this manager is not the leader or loses leadership. The request may then
+     * still take effect, and the caller retries it.
      */
     public CompletableFuture<Outcome> ask(Request request) {
         Payload payload;
         try {
             payload = Payload.of(request.toBytes());
-        } catch (MalformedBytes e) { // In the log it would keep every manager from starting.
+        } catch (MalformedBytes e) { // An unreadable log entry would keep every manager from starting.
             return CompletableFuture.completedFuture(
                     Outcome.refused(Outcome.Reason.INVALID, "this change cannot be stored: " + e.getMessage()));
         }
@@ -164,7 +172,7 @@ public final class Consensus {
         }
     }
 
-    /** The manager that leads, as far as this one knows. A stopped manager knows of none. */
+    /** Returns the leader, as far as this manager knows; empty while this manager is stopped. */
     public Optional<Peer> leader() {
         RaftMember member = supervisor.member();
         return member.isStopped()
@@ -172,7 +180,10 @@ public final class Consensus {
                 : Optional.ofNullable((Peer) member.node().getTerm().getLeaderEndpoint());
     }
 
-    /** Says why this manager is stopped, until it has restarted by itself. Meanwhile it neither votes nor commits, but its state can be read. */
+    /**
+     * Returns why this manager is stopped, until it has restarted. A stopped manager neither votes nor commits, but its
+     * state can be read.
+     */
     public Optional<String> stoppedBy() {
         return supervisor.stoppedBy();
     }
@@ -182,7 +193,10 @@ public final class Consensus {
         return errors.recent();
     }
 
-    /** The managers that vote, and those that are missing, as far as this one knows: nobody, while another one leads and sees to that. */
+    /**
+     * Returns the voters, and those that this manager cannot reach. A follower with a live leader reports none as
+     * unreachable, because only the leader tracks that.
+     */
     public Quorum quorum() {
         long since = clock.millis() - SILENCE.toMillis();
         boolean isLed = ledMillis >= since;
@@ -199,29 +213,29 @@ public final class Consensus {
     }
 
     /**
-     * Whether a manager is still needed here, with or without a vote. One that the state names a manager no more has to stay until it is not: what removes it may need
-     * its vote.
+     * Returns whether a peer is still a Raft member, as a voter or a learner. A demoted manager must keep running until
+     * it is not, because its own removal may need its vote.
      */
     public boolean needs(Peer peer) {
         return node().getEffectiveMembers().getMembers().contains(peer)
                 || node().getCommittedMembers().getMembers().contains(peer);
     }
 
-    /** Whether a node is in Raft's latest membership, from any seat. Thread-safe. */
+    /** Returns whether a node is in the latest Raft membership, under any Raft ID. Thread-safe. */
     public boolean isMember(String id) {
         return node().getEffectiveMembers().getMembers().stream()
                 .anyMatch(member -> ((Peer) member).node().equals(id));
     }
 
-    /** Looks at this manager's copy of the state, on the thread that it belongs to. */
+    /** Reads this manager's replica of the state on the executor's thread. */
     public <T> CompletableFuture<T> read(Function<ClusterState, T> question) {
         return CompletableFuture.supplyAsync(() -> question.apply(machine.state()), executor::execute);
     }
 
     /**
-     * Reads the state and waits for the result. An exception of the function is thrown as it is.
+     * Reads the state and waits for the result. An exception from the function is rethrown unchanged.
      *
-     * @throws IOException if this manager has ended
+     * @throws IOException if this manager has been closed
      */
     public <T> T readNow(Function<ClusterState, T> question) throws IOException {
         try {
@@ -232,27 +246,30 @@ public final class Consensus {
             }
             throw e.getCause() instanceof RuntimeException thrown ? thrown : new IllegalStateException(e.getCause());
         } catch (RejectedExecutionException e) {
-            throw new IOException("this manager has ended", e);
+            throw new IOException("this manager has been closed", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         }
     }
 
-    /** This manager's copy of the state, which may be behind the leader's. On the executor's thread. */
+    /**
+     * Returns this manager's replica of the state, which may lag behind the leader's. Must be called on the executor's
+     * thread.
+     */
     public ClusterState state() {
         return machine.state();
     }
 
     /**
-     * Whether the state has all that this manager's disk has of it. After a start it first has to hear from the others, or from itself as their leader, which of that
-     * counts. On the executor's thread.
+     * Returns whether every entry that was stored at startup has been applied. After a start, the replica first needs a
+     * leader to confirm which entries are committed. Must be called on the executor's thread.
      */
     public boolean hasCaughtUp() {
         return leader().isPresent() && machine.applied() >= supervisor.member().storedIndex();
     }
 
-    /** The log's index up to which {@link #state()} has everything. On the executor's thread. */
+    /** Returns the index of the last log entry applied to {@link #state()}. Must be called on the executor's thread. */
     public long applied() {
         return machine.applied();
     }
@@ -261,15 +278,16 @@ public final class Consensus {
         return seat;
     }
 
-    /** Stops to take part. Its files are as after a crash, which is enough. Idempotent. */
+    /** Stops the replica. Its files are left as after a crash, from which it can recover. Idempotent. */
     public void end() {
         try {
             CompletableFuture.runAsync(supervisor::close, executor::execute).join();
             if (executor instanceof RaftNodeLifecycleAware thread) {
-                thread.onRaftNodeTerminate(); // Only now: the thread outlives each restart of the Raft member.
+                // The thread is stopped only here, because it outlives each restart of the Raft member.
+                thread.onRaftNodeTerminate();
             }
         } catch (RejectedExecutionException e) {
-            // It has ended before, and its thread is gone.
+            // The replica has already been stopped, and its thread has terminated.
         }
     }
 }

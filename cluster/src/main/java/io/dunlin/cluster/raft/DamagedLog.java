@@ -2,16 +2,20 @@ package io.dunlin.cluster.raft;
 
 import java.io.IOException;
 
-/** A manager's file has lost something that was durable. The manager must not take part with it: it would deny what it has agreed to. */
+/**
+ * Thrown when a manager's file has lost data that was durable. The manager must not participate in Raft with it,
+ * because it could contradict its earlier votes and acknowledgments.
+ */
 public final class DamagedLog extends IOException {
     private static final long serialVersionUID = 1;
 
     private final String file;
 
     /**
-     * Names the damage.
+     * Creates the exception.
      *
-     * @param file the name of the file in the manager's directory, with which the message starts; empty for the directory itself
+     * @param file the name of the file in the manager's directory, with which the message starts; empty for the
+     *     directory itself
      * @param finding the rest of the sentence, such as "is missing"
      */
     public DamagedLog(String file, String finding) {
@@ -23,7 +27,7 @@ public final class DamagedLog extends IOException {
         return file;
     }
 
-    /** Whether the finding concerns the vote, which {@link ForceNewCluster#takeOver} can do without. */
+    /** Returns whether the damaged file is the vote, which {@link ForceNewCluster#takeOver} does not need. */
     public boolean isOfVote() {
         return file.equals(Vote.FILE);
     }

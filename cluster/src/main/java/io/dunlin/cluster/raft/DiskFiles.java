@@ -19,22 +19,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A manager's files in a directory that is the manager's alone. Nobody else may read them: keys are among them. Once they are closed nothing changes there, whoever still tries. */
+/**
+ * A manager's files in a directory of their own. Only the owner can read them, because they include private keys. After
+ * {@link #close()} every write fails.
+ */
 public final class DiskFiles implements ManagerFiles, AutoCloseable {
     private static final FileAttribute<?> OWN =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
-    /** The JDK copies each write into a direct buffer of the same size, which it then keeps for the thread. */
+    /**
+     * The maximum size of one write. The JDK copies each write into a direct buffer of the same size, which it then
+     * caches for the thread.
+     */
     private static final int SLICE_BYTES = 256 << 10;
 
     private final Path directory;
-    private final Map<String, FileChannel> open = new HashMap<>(); // under this
-    private boolean isClosed; // under this
+    private final Map<String, FileChannel> open = new HashMap<>(); // guarded by this
+    private boolean isClosed; // guarded by this
 
     /**
      * Opens a manager's directory.
      *
-     * @param directory is made if it is not there, for its owner alone
+     * @param directory the directory, which is created with access for its owner only if it does not exist
      */
     public DiskFiles(Path directory) throws IOException {
         this.directory = directory;
@@ -96,7 +102,7 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
         requireOpen();
         close(name);
         Path next = directory.resolve(name + ".new");
-        Files.deleteIfExists(next); // of a crash
+        Files.deleteIfExists(next); // A crash may have left this file behind.
         try (var file = FileChannel.open(next, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWN)) {
             while (parts.hasNext()) {
                 write(file, parts.next());
@@ -179,7 +185,7 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
         }
     }
 
-    /** A file's name is durable once its directory is (fsync(2)). */
+    /** Syncs the directory, which makes the names of its files durable (fsync(2)). */
     private void forceDirectory() throws IOException {
         try (var itself = FileChannel.open(directory, StandardOpenOption.READ)) {
             itself.force(true);

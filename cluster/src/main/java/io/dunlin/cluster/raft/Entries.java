@@ -13,7 +13,7 @@ import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.log.SnapshotEntry;
 import java.util.List;
 
-/** Entries of the managers' log, and snapshots of what came of them, as bytes. */
+/** Encodes and decodes Raft log entries and snapshots. */
 final class Entries {
     static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
@@ -21,7 +21,7 @@ final class Entries {
 
     private Entries() {}
 
-    /** What a new leader begins its term with: nothing changes by it. */
+    /** The no-op entry with which a new leader starts its term. */
     record NewTerm() {
         static final NewTerm ONE = new NewTerm();
     }
@@ -38,7 +38,7 @@ final class Entries {
                         .constant(change.getMode());
                 Peer.write(out, change.getEndpoint());
             }
-            case Object other -> throw new IllegalArgumentException("no entry of ours: " + other.getClass());
+            case Object other -> throw new IllegalArgumentException("unsupported log entry type: " + other.getClass());
         }
     }
 
@@ -56,7 +56,7 @@ final class Entries {
                         .setMode(in.constant(MembershipChangeMode.class))
                         .setEndpoint(Peer.read(in))
                         .build();
-            default -> throw new MalformedBytes("no entry of the log has the kind " + kind);
+            default -> throw new MalformedBytes("unknown log entry type " + kind);
         };
         return MODELS.createLogEntryBuilder()
                 .setIndex(index)
@@ -70,7 +70,7 @@ final class Entries {
         return OVERHEAD_BYTES + (operation instanceof Payload payload ? payload.size() : 0);
     }
 
-    /** Returns a snapshot that consists of one chunk, as all of ours do. */
+    /** Creates a snapshot with a single chunk. Snapshots are never split. */
     static SnapshotEntry snapshot(long index, int term, RaftGroupMembersView members, byte[] state) {
         return snapshot(List.of(MODELS.createSnapshotChunkBuilder()
                 .setIndex(index)

@@ -3,18 +3,21 @@ package io.dunlin.cluster.raft;
 import io.dunlin.cluster.state.ClusterState;
 import java.io.IOException;
 
-/** Has one manager go on alone, when so many others are lost for good that nothing can be decided with them. */
+/** Turns one manager into a single-member Raft cluster, to recover after the quorum has been lost permanently. */
 public final class ForceNewCluster {
-    /** Workers may have heard of more than was kept, and listen to no manager that is behind that. */
+    /**
+     * The number of log indexes to skip. Workers may have seen later indexes than this manager stored, and ignore a
+     * manager that is behind them.
+     */
     private static final long GAP = 1_000_000;
 
     private ForceNewCluster() {}
 
     /**
-     * Makes the files of a manager that begins alone, with the state of a swarm that was kept elsewhere.
+     * Creates the files of a single-member cluster from a restored state.
      *
-     * @param index of the managers' log, up to which the state has everything
-     * @return the seat to start it with
+     * @param index the log index that the state reflects
+     * @return the Raft identity with which to start the manager
      */
     public static Seat begin(ManagerFiles files, ClusterState state, Peer self, long index) throws IOException {
         ManagerStore.clear(files);
@@ -23,19 +26,20 @@ public final class ForceNewCluster {
     }
 
     /**
-     * Makes the files of a manager that has ended those of one that founded the swarm alone. It keeps all that it has on its disk, also what was still open: whoever asked
-     * for that has not heard that it failed. Who is killed in between begins again. A damaged vote is no obstacle, because no other voter is left.
+     * Converts the files of a stopped manager to those of a single-member cluster. All stored entries are kept,
+     * including uncommitted ones, because their clients were never told that they failed. The operation can be repeated
+     * if it is interrupted. A damaged vote does not matter, because no other voter is left.
      *
      * @param node the id of this manager's node
-     * @return the seat to start it with
-     * @throws DamagedLog if its log has lost something
+     * @return the Raft identity with which to start the manager
+     * @throws DamagedLog if the log has lost data
      */
     public static Seat takeOver(ManagerFiles files, String node) throws IOException {
         var log = new StoredLog(files);
         StoredLog.Replayed all = log.replay(log.lastIndex(), new InternalErrors(() -> 0));
         ClusterState state = all.state();
         if (state.node(node).isEmpty()) {
-            throw new IOException("this node was removed from the swarm: it cannot go on with it");
+            throw new IOException("this node was removed from the swarm: it cannot force a new cluster");
         }
         state.takeOver(node);
         Peer self = state.node(node).map(Peer::of).orElseThrow();
@@ -47,8 +51,8 @@ public final class ForceNewCluster {
     /**
      * Checks that {@link #takeOver} would find a complete log.
      *
-     * @param committed the index of an entry that the log must have
-     * @throws DamagedLog if it would not
+     * @param committed the index of an entry that the log must contain
+     * @throws DamagedLog if the log is incomplete
      */
     public static void verify(ManagerFiles files, long committed) throws IOException {
         new StoredLog(files).requireEntry(committed, "this node has already seen");

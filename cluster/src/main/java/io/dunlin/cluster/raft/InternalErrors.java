@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts the unexpected exceptions that a manager has survived, and describes the latest one for a while. Thread-safe. */
 final class InternalErrors {
-    /** On the manager's clock, which runs at twice the host's speed. */
+    /** How long an error is reported, on the manager's clock, which runs at twice the host's speed. */
     private static final Duration SHOWN_FOR = Duration.ofMinutes(10);
 
     private final LongSupplier millis;
@@ -19,14 +19,21 @@ final class InternalErrors {
         this.millis = millis;
     }
 
-    /** @param activity what the manager was doing, such as "applying a change" */
+    /**
+     * Records an error.
+     *
+     * @param activity what the manager was doing, such as "applying a change"
+     */
     synchronized void add(String activity, Throwable error) {
         count++;
         latestMillis = millis.getAsLong();
         latest = "while " + activity + ": " + describe(error);
     }
 
-    /** Names the type and the place. The message is left out, because it may quote a service's environment. */
+    /**
+     * Returns the type and the source location of an error. The message is omitted, because it may quote a service's
+     * environment.
+     */
     static String describe(Throwable error) {
         for (StackTraceElement frame : error.getStackTrace()) {
             if (!frame.getClassName().startsWith("java.")) {

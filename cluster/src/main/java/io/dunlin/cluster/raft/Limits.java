@@ -21,12 +21,18 @@ record Limits(
         long pendingBytes) {
     static final Limits DEFAULT = new Limits(10_000, 8 << 20, 1 << 20, 1 << 20, 5000, 16 << 20);
 
-    /** The log must never fill up with proposals: if its leader died then, no successor could append the entry that starts its term. */
+    /**
+     * Returns the maximum number of uncommitted proposals. They must never fill the log: if the leader then died, no
+     * successor could append the entry that starts its term.
+     */
     int maxProposals() {
         return pendingEntries * 4 / 5;
     }
 
-    /** Timeouts, in what MicroRaft counts in. */
+    /**
+     * Returns MicroRaft's configuration. Its timeouts are measured on the manager's clock, which runs at twice the
+     * host's speed.
+     */
     RaftConfig config() {
         return RaftConfig.newBuilder()
                 .setLeaderElectionTimeoutMillis(500)

@@ -20,8 +20,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes what a manager must not forget: the {@link Vote}, the entries since the last snapshot, the snapshot and the {@link Watermark}. {@link StoredLog} reads
- * them back. After one failed write it refuses all further ones, because the log may end in half a record. Not thread-safe: confined to the manager's thread.
+ * Writes a manager's persistent Raft state: the {@link Vote}, the entries since the last snapshot, the snapshot and the
+ * {@link Watermark}. {@link StoredLog} reads them back. After one failed write it refuses all further ones, because the
+ * log may end in a partial record. Not thread-safe: confined to the manager's thread.
  */
 final class ManagerStore implements RaftStore {
     private final ManagerFiles files;
@@ -32,7 +33,7 @@ final class ManagerStore implements RaftStore {
     private @Nullable RaftGroupMembersView initial;
     private @Nullable RaftTermPersistentState term;
 
-    /** Those parts of a snapshot that have come in, by their places. */
+    /** The snapshot chunks received so far, by chunk index. */
     private final SortedMap<Integer, SnapshotChunk> chunks = new TreeMap<>();
 
     /** The entries that are in memory. They are the same objects as in MicroRaft's log. */
@@ -42,21 +43,29 @@ final class ManagerStore implements RaftStore {
     private Watermark watermark = Watermark.NONE;
     private @Nullable Throwable failure;
 
-    /** @param retainedBytes how much of the log before a snapshot stays in memory, so that a follower that is slightly behind needs no snapshot */
+    /**
+     * Creates the store.
+     *
+     * @param retainedBytes how much of the log before a snapshot stays in memory, so that a follower that is slightly
+     *     behind needs no snapshot
+     */
     ManagerStore(ManagerFiles files, String swarm, long retainedBytes) {
         this.files = files;
         this.swarm = swarm;
         this.retainedBytes = retainedBytes;
     }
 
-    /** Forgets everything, for a new seat. The vote goes last: who is killed in between finds the old seat, and begins again. */
+    /**
+     * Deletes all files before a manager starts under a new Raft identity. The vote is deleted last, so that after a
+     * crash the old identity is found and the deletion is repeated.
+     */
     static void clear(ManagerFiles files) throws IOException {
         for (String name : List.of(Watermark.FILE, LOG, SNAPSHOT, Vote.FILE)) {
             files.remove(name);
         }
     }
 
-    /** Continues from what MicroRaft is restored with. It writes nothing. */
+    /** Initializes the store with the state that MicroRaft is restored from. Writes nothing. */
     void resume(Vote vote, @Nullable SnapshotEntry committed, List<LogEntry> rest) {
         self = vote.self();
         initial = vote.initial();
@@ -66,10 +75,11 @@ final class ManagerStore implements RaftStore {
     }
 
     /**
-     * Makes what was read durable before the manager relies on it, and cuts off a torn end.
+     * Makes the data that was read durable before the manager relies on it, and truncates a torn tail.
      *
-     * @param logBytes the size of the log's whole records
-     * @param isAfterFailure whether to write the content to new files. After a failed fsync Linux may still show data that it will never write to the disk
+     * @param logBytes the size of the log's complete records
+     * @param isAfterFailure whether to rewrite the content to new files. After a failed fsync, Linux may still return
+     *     data that it will never write to the disk
      */
     void open(long logBytes, boolean isAfterFailure) throws IOException {
         write(() -> {
@@ -85,7 +95,7 @@ final class ManagerStore implements RaftStore {
         });
     }
 
-    /** The first write that failed. MicroRaft stops for most of them, but only logs a failed compaction. */
+    /** Returns the first write failure. MicroRaft stops after most failures, but only logs a failed compaction. */
     Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
     }
@@ -126,7 +136,7 @@ final class ManagerStore implements RaftStore {
         write(this::writeVote);
     }
 
-    /** As soon as all of it is known: a manager that is killed before has never taken part. */
+    /** Writes the vote once all of its parts are known. A manager that is killed before that has never participated. */
     private void writeVote() throws IOException {
         if (self != null && initial != null && term != null) {
             new Vote(swarm, self, initial, term).write(files);
@@ -148,7 +158,7 @@ final class ManagerStore implements RaftStore {
     @Override
     public void truncateLogEntriesFrom(long index) throws IOException {
         write(() -> {
-            // The watermark must be durably lower first, or a crash would make the cut look like a loss.
+            // The watermark must be lowered durably first, or a crash would make the truncation look like data loss.
             mark(Math.min(watermark.durable(), index - 1), watermark.committed());
             files.force(Watermark.FILE);
             files.append(LOG, StoredLog.cutRecord(index));
@@ -156,7 +166,10 @@ final class ManagerStore implements RaftStore {
         });
     }
 
-    /** Compacts the log after a snapshot. The file keeps nothing that the snapshot covers, and the memory at most {@link #retainedBytes} of it. */
+    /**
+     * Compacts the log after a snapshot. The file keeps no entry that the snapshot covers, and the memory keeps at most
+     * {@link #retainedBytes} of them.
+     */
     @Override
     public void truncateLogEntriesUntil(long index) throws IOException {
         entries.headMap(index, true).clear();
@@ -232,7 +245,10 @@ final class ManagerStore implements RaftStore {
         });
     }
 
-    /** Begins anew with one manager and a state, and forgets who else there was. Until the vote is written, the old seat is there. */
+    /**
+     * Writes the files of a single-member cluster with the given state. The old Raft identity stays in effect until the
+     * vote is written.
+     */
     void begin(Peer manager, int newTerm, long index, byte[] state) throws IOException {
         RaftGroupMembersView alone = MODELS.createRaftGroupMembersViewBuilder()
                 .setLogIndex(0)

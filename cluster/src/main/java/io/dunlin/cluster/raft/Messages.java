@@ -18,11 +18,18 @@ import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 
-/** What managers send each other, as bytes: receiver │ kind (4) │ swarm │ sender │ term (4) │ what the kind has. Append only. */
+/**
+ * Encodes and decodes Raft messages: receiver │ type (4) │ swarm │ sender │ term (4) │ type-specific fields. Type
+ * numbers may only be appended.
+ */
 final class Messages {
     private Messages() {}
 
-    /** @param to a node may have had another seat before, whose messages are still under way */
+    /**
+     * Encodes a message.
+     *
+     * @param to the receiver, which is included because messages for a node's previous Raft ID may still be in flight
+     */
     static byte[] encode(RaftEndpoint to, RaftMessage message) {
         var out = new ByteWriter();
         Peer.write(out, to);
@@ -62,7 +69,7 @@ final class Messages {
                         .number(m.getLastLogIndex())
                         .flag(m.isSticky());
             case VoteResponse m -> begin(out, 10, m).flag(m.isGranted());
-            default -> throw new IllegalArgumentException("no message of MicroRaft 0.9: " + message.getClass());
+            default -> throw new IllegalArgumentException("unsupported MicroRaft message type: " + message.getClass());
         }
         return out.toBytes();
     }
@@ -90,13 +97,17 @@ final class Messages {
     }
 
     /**
-     * A message that arrived.
+     * A decoded message.
      *
-     * @param to whom it is for
+     * @param to the intended receiver
      */
     record Received(Peer to, RaftMessage message) {}
 
-    /** @throws MalformedBytes if these bytes are none, or one of a later version */
+    /**
+     * Decodes a message.
+     *
+     * @throws MalformedBytes if the bytes are malformed, or were written by a later version
+     */
     static Received decode(byte[] bytes) {
         var in = new ByteReader(bytes);
         var to = (Peer) Peer.read(in);
@@ -199,7 +210,7 @@ final class Messages {
                         .setTerm(term)
                         .setGranted(in.flag())
                         .build();
-            default -> throw new MalformedBytes("no message has the kind " + kind);
+            default -> throw new MalformedBytes("unknown Raft message type " + kind);
         };
         in.end();
         return new Received(to, message);

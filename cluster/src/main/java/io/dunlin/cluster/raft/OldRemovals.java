@@ -7,17 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lets a manager start that was removed and added again: the leader does so with one that was silent while it joined. MicroRaft 0.9 ends a member for good when it applies its
- * removal from its own log, also if a later entry adds it again.
+ * Lets a manager restart after it was removed from Raft and added again, which the leader does with an unresponsive
+ * learner. MicroRaft 0.9 terminates a member when it replays its own removal, even if a later entry adds it again.
  */
 final class OldRemovals {
     private OldRemovals() {}
 
     /**
-     * Replaces each removal that was taken back by an entry that changes nothing. Each change of members lists all of them, so the later one is enough, also for a manager
-     * that gets these entries from here.
+     * Replaces each superseded removal of this member with a no-op. Every membership change lists all members, so the
+     * later change is sufficient, even for a follower that receives these entries from this manager.
      *
-     * @param entries of the log, in their order
+     * @param entries the log entries, in order
      */
     static List<LogEntry> leftOut(List<LogEntry> entries, RaftEndpoint self) {
         var all = new ArrayList<>(entries);

@@ -48,6 +48,6 @@ record Outbox(Consensus.Sender sender, long batchBytes) implements Transport {
 
     @Override
     public boolean isReachable(RaftEndpoint endpoint) {
-        return true; // what cannot be sent is lost, as on any network
+        return true; // A message that cannot be sent is dropped, as on any network.
     }
 }

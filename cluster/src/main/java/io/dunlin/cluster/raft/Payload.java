@@ -10,7 +10,11 @@ final class Payload {
         this.bytes = bytes;
     }
 
-    /** @throws io.dunlin.cluster.bytes.MalformedBytes if this version cannot read the bytes as a request */
+    /**
+     * Wraps an encoded request.
+     *
+     * @throws io.dunlin.cluster.bytes.MalformedBytes if this version cannot parse the bytes as a request
+     */
     static Payload of(byte[] bytes) {
         var _ = Request.read(bytes);
         return new Payload(bytes);

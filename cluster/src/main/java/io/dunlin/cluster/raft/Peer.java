@@ -6,14 +6,14 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.microraft.RaftEndpoint;
 
 /**
- * A manager, as the others know it. Where it is reached is no part of this: a manager may get another address.
+ * Identifies a Raft member. The address is not part of the identity, because it may change.
  *
- * @param node its id
- * @param seat the {@linkplain NodeEntry#seat() seat} that it votes from. A node that was demoted and promoted again has forgotten whom it voted for, and is another
- *     one to those that remember
+ * @param node the node's id
+ * @param seat the {@linkplain NodeEntry#seat() Raft ID} under which it votes. A node that was demoted and promoted
+ *     again has lost its vote history, so it must count as a different member
  */
 public record Peer(String node, int seat) implements RaftEndpoint {
-    /** The seat that a manager has by the state. */
+    /** Returns the Raft member that corresponds to a manager in the cluster state. */
     public static Peer of(NodeEntry manager) {
         return new Peer(manager.id(), manager.seat());
     }

@@ -7,19 +7,22 @@ import io.microraft.model.message.RaftMessage;
 import java.util.Optional;
 
 /**
- * Ends what would go on for ever: the manager with the longest log is refused as it is of an earlier term than another one, which is refused for its log. MicroRaft 0.9 does
- * not take over the later term with the refusal, as others do (openraft, pull request 1800).
+ * Breaks a pre-vote livelock: the manager with the longest log is rejected for its older term, and the manager with the
+ * newer term is rejected for its shorter log. Unlike other implementations (openraft, pull request 1800), MicroRaft 0.9
+ * does not adopt the newer term from a rejection.
  */
 final class PreVotes {
-    /** Less than that of any entry, and of none: nobody votes for it. */
+    /** A last log term that is lower than that of any log, even an empty one, so that no vote is granted. */
     private static final int NO_TERM = -1;
 
     private PreVotes() {}
 
     /**
-     * What a refusal tells beside itself: that there is a later term, as a request for a vote that cannot be given.
+     * Converts a pre-vote rejection with a newer term to a vote request that cannot be granted, which makes MicroRaft
+     * adopt that term.
      *
-     * @param term this manager's own. It asked for the next one, and is refused with that one where the reason is another
+     * @param term this manager's current term. It requested the next term, and a rejection for any other reason carries
+     *     that next term
      */
     static Optional<RaftMessage> laterTerm(RaftMessage message, int term) {
         boolean isLater =

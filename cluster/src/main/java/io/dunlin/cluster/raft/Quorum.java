@@ -3,10 +3,10 @@ package io.dunlin.cluster.raft;
 import java.util.List;
 
 /**
- * Whether enough managers are there to decide.
+ * The Raft voters and their reachability.
  *
- * @param voting all that have a vote
- * @param silent those of them that have not been heard for a while
+ * @param voting all voters
+ * @param silent the voters that have not been heard from recently
  */
 public record Quorum(List<Peer> voting, List<Peer> silent) {
     public Quorum {
@@ -14,7 +14,10 @@ public record Quorum(List<Peer> voting, List<Peer> silent) {
         silent = List.copyOf(silent);
     }
 
-    /** Votes that a new leader needs: more than half. One that leads an even number already goes on with half of them. */
+    /**
+     * Returns the number of votes needed to elect a leader, which is a majority. With an even number of voters, an
+     * existing leader keeps committing with half of them.
+     */
     public int needed() {
         return voting.size() / 2 + 1;
     }

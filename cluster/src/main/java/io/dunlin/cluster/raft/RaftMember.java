@@ -43,14 +43,15 @@ final class RaftMember implements RaftNodeExecutor {
     private boolean isSnapshotQueued;
     private volatile boolean isStopped;
 
-    private final Map<Payload, CompletableFuture<Outcome>> proposals = new LinkedHashMap<>(); // under this
-    private long proposedBytes; // under this
+    private final Map<Payload, CompletableFuture<Outcome>> proposals = new LinkedHashMap<>(); // guarded by this
+    private long proposedBytes; // guarded by this
 
     /**
-     * Reads the files, and writes none.
+     * Reads the files without writing any.
      *
-     * @param ended is told on the manager's thread why the node has ended; empty if it was removed from the Raft group
-     * @throws DamagedLog if the files have lost something
+     * @param ended is called on the manager's thread with the reason why the node has terminated; empty if it was
+     *     removed from the Raft group
+     * @throws DamagedLog if the files have lost data
      */
     RaftMember(
             Seat seat,
@@ -96,7 +97,7 @@ final class RaftMember implements RaftNodeExecutor {
         seats.begin(node);
     }
 
-    /** MicroRaft reports a snapshot before it uses its log again. */
+    /** Trims the in-memory log after a snapshot. MicroRaft reports a snapshot before it uses its log again. */
     private void trimAfterSnapshot(RaftNodeReport report) {
         if (report.getReason() == RaftNodeReportReason.TAKE_SNAPSHOT) {
             trimmer.dropUntil(store.droppedIndex());
@@ -142,7 +143,7 @@ final class RaftMember implements RaftNodeExecutor {
         return node;
     }
 
-    /** The index of the last entry that was on the disk when it started. */
+    /** Returns the index of the last entry that was on disk at startup. */
     long storedIndex() {
         return storedIndex;
     }
@@ -151,7 +152,10 @@ final class RaftMember implements RaftNodeExecutor {
         return isStopped;
     }
 
-    /** Appends a request to the log. Thread-safe. The result fails if this member does not lead, stops, or has too much under way. */
+    /**
+     * Appends a request to the log. Thread-safe. The future fails if this member is not the leader, stops, or has too
+     * many pending proposals.
+     */
     CompletableFuture<Outcome> propose(Payload payload) {
         var result = new CompletableFuture<Outcome>();
         int bytes = payload.size();
@@ -162,7 +166,7 @@ final class RaftMember implements RaftNodeExecutor {
             if (proposals.size() >= limits.maxProposals()
                     || !proposals.isEmpty() && proposedBytes + bytes > limits.pendingBytes()) {
                 return CompletableFuture.failedFuture(new IllegalStateException(
-                        proposals.size() + " requests of " + proposedBytes + " bytes are under way: try again later"));
+                        proposals.size() + " requests of " + proposedBytes + " bytes are pending: try again later"));
             }
             proposals.put(payload, result);
             proposedBytes += bytes;
@@ -243,7 +247,10 @@ final class RaftMember implements RaftNodeExecutor {
         }
     }
 
-    /** MicroRaft wraps or drops the exceptions of the store and the state machine, so those are preferred as the cause. */
+    /**
+     * Terminates this run. MicroRaft wraps or drops the exceptions of the store and the state machine, so those are
+     * preferred as the cause.
+     */
     private void end(Optional<Throwable> thrown) {
         if (!isStopped) {
             ended.accept(store.failure().or(machine::failure).or(() -> thrown));

@@ -39,7 +39,7 @@ final class ReplicatedState implements StateMachine {
         return bytesSinceSnapshot;
     }
 
-    /** Present if this copy may differ from the other managers', so that it has to be rebuilt from the disk. */
+    /** Returns the failure after which this replica may have diverged from the others and must be rebuilt from disk. */
     Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
     }
@@ -55,7 +55,10 @@ final class ReplicatedState implements StateMachine {
         }
     }
 
-    /** Applies a request. An exception is a bug that every manager meets at the same entry, so the entry is refused and the log continues. */
+    /**
+     * Applies a request. An exception is a bug that every manager hits at the same entry, so the request is refused and
+     * the log continues.
+     */
     static Outcome apply(ClusterState state, Request request, InternalErrors errors) {
         try {
             return state.apply(request);
@@ -93,7 +96,7 @@ final class ReplicatedState implements StateMachine {
         try {
             return Views.concerned(state, request.command());
         } catch (RuntimeException e) {
-            errors.add("finding the nodes that a change concerns", e);
+            errors.add("finding the nodes that a change affects", e);
             return _ -> true;
         }
     }

@@ -6,13 +6,16 @@ import io.microraft.RaftEndpoint;
 import java.util.List;
 
 /**
- * A manager's place among those that decide together.
+ * A manager's identity in a Raft group.
  *
- * @param swarm its id
- * @param founder the manager that began, alone; the others were added one by one. Where one has to {@linkplain ForceNewCluster go on alone}, it begins anew
+ * @param swarm the swarm's id
+ * @param founder the manager that bootstrapped the group as its only member; the others were added one by one.
+ *     {@linkplain ForceNewCluster Forcing a new cluster} creates a group with a new founder
  */
 public record Seat(String swarm, Peer founder, Peer self) {
-    /** What tells these managers' messages from those of others, who may have the same members. */
+    /**
+     * Returns the group id, which distinguishes this group's messages from those of other groups with the same members.
+     */
     String group() {
         return swarm + " " + founder.getId();
     }
@@ -23,7 +26,7 @@ public record Seat(String swarm, Peer founder, Peer self) {
         Peer.write(out, self);
     }
 
-    /** Reads what {@link #write} wrote. */
+    /** Parses the output of {@link #write}. */
     public static Seat read(ByteReader in) {
         return new Seat(in.text(), (Peer) Peer.read(in), (Peer) Peer.read(in));
     }

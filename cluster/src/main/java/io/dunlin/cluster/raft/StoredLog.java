@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshot and the Raft log as they are on the disk, checked for completeness. Only the offsets of the entries are in memory, so a log of any size can be
- * opened. It changes no file.
+ * Reads the snapshot and the Raft log from disk, and checks that they are complete. Only the offsets of the entries are
+ * kept in memory, so a log of any size can be opened. No file is modified.
  */
 final class StoredLog {
     static final String LOG = "log";
@@ -32,7 +32,7 @@ final class StoredLog {
 
     private static final int ENTRY = 1;
 
-    /** From an index on entries hold no more: another leader had others there. */
+    /** The record type that truncates the log from an index on, because a new leader has conflicting entries there. */
     private static final int CUT = 2;
 
     private final WriteAheadLog journal;
@@ -42,7 +42,11 @@ final class StoredLog {
     private final NavigableMap<Long, RaftGroupMembersView> memberships = new TreeMap<>();
     private final long end;
 
-    /** @throws DamagedLog if a file is damaged, or entries are missing */
+    /**
+     * Opens and checks the files.
+     *
+     * @throws DamagedLog if a file is damaged, or entries are missing
+     */
     StoredLog(ManagerFiles files) throws IOException {
         this.snapshot =
                 WriteAheadLog.single(files, SNAPSHOT, StoredLog::parseSnapshot).orElse(null);
@@ -74,12 +78,12 @@ final class StoredLog {
     private static SnapshotEntry parseSnapshot(ByteReader in) {
         List<SnapshotChunk> chunks = in.all(Entries::readChunk);
         if (chunks.isEmpty()) {
-            throw new MalformedBytes("the snapshot has no parts");
+            throw new MalformedBytes("the snapshot has no chunks");
         }
         return Entries.snapshot(chunks);
     }
 
-    /** A record of the log: it voids all entries from its index on, and may put a new one there. */
+    /** A log record, which discards all entries from its index on and may append a new entry at that index. */
     private record Change(long index, @Nullable LogEntry entry) {
         static Change parse(ByteReader in) {
             if (in.small() == CUT) {
@@ -125,7 +129,11 @@ final class StoredLog {
         }
     }
 
-    /** @param witness says who knows of the entry, as the start of a sentence that ends with it */
+    /**
+     * Checks that the log reaches an index.
+     *
+     * @param witness the clause that names the evidence for the entry in the message, such as "it had reached"
+     */
     void requireEntry(long index, String witness) throws DamagedLog {
         if (lastIndex() < index) {
             throw new DamagedLog(
@@ -145,12 +153,12 @@ final class StoredLog {
         return offsets.isEmpty() ? snapshotIndex() : offsets.lastKey();
     }
 
-    /** Returns the size of the log file without a torn end. */
+    /** Returns the size of the log file without a torn tail. */
     long end() {
         return end;
     }
 
-    /** Whether this manager is the only voter, so that no other one can commit or overwrite an entry. */
+    /** Returns whether this manager is the only voter, so that no other manager can commit or overwrite an entry. */
     boolean isOnlyVoter(Vote vote) {
         return List.copyOf(membersAt(lastIndex(), vote.initial()).getVotingMembers())
                 .equals(List.of(vote.self().getLocalEndpoint()));
@@ -188,9 +196,9 @@ final class StoredLog {
     }
 
     /**
-     * The state after an entry.
+     * The state after an entry has been applied.
      *
-     * @param term of that entry
+     * @param term the term of that entry
      * @param bytes the size of the entries that were applied on top of the stored snapshot
      */
     record Replayed(ClusterState state, long index, int term, long bytes) {}

@@ -7,20 +7,24 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Restarts a manager's Raft member whenever it ends, with exponential backoff. MicroRaft ends a member for good when a write fails, and also when it is removed from
- * the group, although a learner that was removed for its silence is added again later. Its state is confined to the manager's thread; the getters are thread-safe.
+ * Restarts a manager's Raft member whenever it terminates, with exponential backoff. MicroRaft terminates a member when
+ * a write fails, and also when it is removed from the group, although an unresponsive learner that was removed is added
+ * again later. The state is confined to the manager's thread; the getters are thread-safe.
  */
 final class Supervisor {
     // These times are on the manager's clock, which runs at twice the host's speed.
     private static final Duration FIRST_DELAY = Duration.ofMillis(500);
     private static final Duration MAX_DELAY = Duration.ofSeconds(4);
 
-    /** A member that ran for this long starts over with the first delay. */
+    /** A member that has run for this long resets the backoff. */
     private static final Duration STABLE = Duration.ofSeconds(30);
 
     private static final String PROBE = "probe";
 
-    /** Without this much free space a restarted member could win an election, only to fail at its first entries. */
+    /**
+     * The free disk space that a restart requires. With less, the member could win an election only to fail at its
+     * first entries.
+     */
     private static final int PROBE_BYTES = 128 << 10;
 
     private final Seat seat;
@@ -34,7 +38,11 @@ final class Supervisor {
     private Duration delay = FIRST_DELAY;
     private boolean isClosed;
 
-    /** @throws DamagedLog if the files have lost something */
+    /**
+     * Creates the supervisor and its first member.
+     *
+     * @throws DamagedLog if the files have lost data
+     */
     Supervisor(Seat seat, Consensus.Surroundings around, Limits limits, ReplicatedState machine, InternalErrors errors)
             throws IOException {
         this.seat = seat;
@@ -50,7 +58,7 @@ final class Supervisor {
         around.executor().execute(() -> member.start(false));
     }
 
-    /** The latest member, which may be stopped. */
+    /** Returns the latest member, which may be stopped. */
     RaftMember member() {
         return member;
     }
@@ -59,7 +67,7 @@ final class Supervisor {
         return startedMillis;
     }
 
-    /** The failure that keeps the member from running. */
+    /** Returns the failure that keeps the member from running. */
     Optional<String> stoppedBy() {
         return stoppedBy;
     }
@@ -107,7 +115,7 @@ final class Supervisor {
         }
     }
 
-    /** Stops the member for good. Must be called on the manager's thread. */
+    /** Stops the member permanently. Must be called on the manager's thread. */
     void close() {
         isClosed = true;
         member.stop();

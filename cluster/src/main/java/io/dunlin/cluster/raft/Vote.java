@@ -12,7 +12,10 @@ import io.microraft.model.persistence.RaftTermPersistentState;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The content of the file {@value #FILE}: a manager's seat, its current term and whom it voted for. */
+/**
+ * The content of the file {@value #FILE}: a manager's Raft identity, its current term and the candidate that it voted
+ * for.
+ */
 record Vote(
         String swarm, RaftEndpointPersistentState self, RaftGroupMembersView initial, RaftTermPersistentState term) {
     static final String FILE = "vote";
@@ -20,7 +23,7 @@ record Vote(
     /**
      * Reads the file.
      *
-     * @return empty if the manager has never taken part
+     * @return empty if the manager has never participated in Raft
      * @throws DamagedLog if the file is damaged, or is missing although there is a log
      */
     static Optional<Vote> read(ManagerFiles files) throws IOException {
@@ -43,7 +46,7 @@ record Vote(
                 .build();
         RaftGroupMembersView initial = Entries.readMembers(in);
         if (initial.getMembers().isEmpty()) {
-            throw new MalformedBytes("nobody founded the swarm");
+            throw new MalformedBytes("the initial Raft membership is empty");
         }
         return new Vote(swarm, self, initial, term);
     }

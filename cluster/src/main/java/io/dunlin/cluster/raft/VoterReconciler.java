@@ -21,14 +21,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has those vote who are managers by the state. The leader takes one step at a time towards that, whenever MicroRaft reports, which is each second at the least.
- * For MicroRaft's thread.
+ * Keeps the set of Raft voters equal to the managers in the cluster state. The leader makes one membership change at a
+ * time, after each of MicroRaft's reports, which arrive at least once per second. Not thread-safe: confined to
+ * MicroRaft's thread.
  */
 final class VoterReconciler implements RaftNodeReportListener {
-    /** A new manager may lack so many entries and vote: those come in with the next message. */
+    /**
+     * The maximum number of entries by which a learner may lag and still be promoted. They arrive with the next
+     * message.
+     */
     private static final long CAUGHT_UP = 100;
 
-    /** A new manager that is silent for longer does not get a vote: the others would need it to decide anything. */
+    /** A learner that has not responded for this long is not promoted, because the quorum would then depend on it. */
     private static final Duration SILENCE = Duration.ofSeconds(3);
 
     private final Supplier<ClusterState> state;
@@ -45,9 +49,9 @@ final class VoterReconciler implements RaftNodeReportListener {
     }
 
     /**
-     * A change of who votes.
+     * A Raft membership change.
      *
-     * @param peer who is added, gets a vote, or is removed
+     * @param peer the member that is added, promoted or removed
      */
     record Step(RaftEndpoint peer, MembershipChangeMode mode) {}
 
@@ -61,18 +65,18 @@ final class VoterReconciler implements RaftNodeReportListener {
                 .filter(each -> each.role() == Role.MANAGER)
                 .map(Peer::of)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
-        // One that fails is tried again after the next report
+        // A change that fails is retried after the next report.
         next(wanted, report, clock.millis()).ifPresent(step -> {
             var _ = itself.changeMembership(
                     step.peer(), step.mode(), report.getCommittedMembers().getLogIndex());
         });
     }
 
-    /** The next step; empty: all is as it should be, or a step is under way. */
+    /** Returns the next membership change; empty if none is needed or one is in progress. */
     static Optional<Step> next(Set<Peer> wanted, RaftNodeReport report, long nowMillis) {
         RaftGroupMembers members = report.getCommittedMembers();
         Collection<RaftEndpoint> all = members.getMembers();
-        if (wanted.isEmpty() // nothing is founded yet
+        if (wanted.isEmpty() // The swarm is not initialized yet.
                 || members.getLogIndex() != report.getEffectiveMembers().getLogIndex()) {
             return Optional.empty();
         }
@@ -98,7 +102,10 @@ final class VoterReconciler implements RaftNodeReportListener {
                         : Optional.of(new Step(report.getEndpoint(), MembershipChangeMode.REMOVE_MEMBER)));
     }
 
-    /** There is room for two that do not vote yet. One that never comes makes way for others, and has its turn again. */
+    /**
+     * Removes an unresponsive learner. MicroRaft allows only two learners, so this makes room for others; the removed
+     * one is added again later.
+     */
     private static Optional<Step> silentLearner(RaftNodeReport report, long nowMillis) {
         RaftGroupMembers members = report.getCommittedMembers();
         return members.getMembers().stream()
@@ -111,7 +118,10 @@ final class VoterReconciler implements RaftNodeReportListener {
         return nowMillis - report.getHeartbeatTimestamps().getOrDefault(peer, 0L) <= SILENCE.toMillis();
     }
 
-    /** A node that was demoted and promoted again has to leave its old seat before it gets the new one. */
+    /**
+     * Returns whether two members are on the same node. A node that was demoted and promoted again must leave under its
+     * old Raft ID before it joins under the new one.
+     */
     private static boolean isOnSameNode(Peer one, RaftEndpoint other) {
         return one.node().equals(((Peer) other).node());
     }

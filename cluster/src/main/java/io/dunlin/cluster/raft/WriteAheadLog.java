@@ -9,8 +9,9 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
- * Records in a file that only grows: mark (4) │ length (4) │ CRC-32C of the length and the record (4) │ record. A crash may tear the last ones, which are cut
- * off then. A record that is torn while a later one is whole was durable once: the disk has lost it. An instance reads a file one record at a time.
+ * The record format of an append-only file: magic (4) │ length (4) │ CRC-32C of the length and the payload (4) │
+ * payload. A crash may tear the last records, which are then truncated. A torn record that is followed by an intact one
+ * was once durable, so the disk has lost data. An instance reads one file, one record at a time.
  */
 final class WriteAheadLog {
     private static final int MARK = 0x444C_4F47; // "DLOG"
@@ -53,8 +54,8 @@ final class WriteAheadLog {
     /**
      * Reads a file that consists of one record, because it is always replaced as a whole.
      *
-     * @return empty if there is no such file
-     * @throws DamagedLog if it has anything else
+     * @return empty if the file does not exist
+     * @throws DamagedLog if the file is not exactly one intact record
      */
     static <T> Optional<T> single(ManagerFiles files, String file, Function<ByteReader, T> parser) throws IOException {
         var journal = new WriteAheadLog(files, file);
@@ -71,7 +72,7 @@ final class WriteAheadLog {
         return Optional.of(parse(file, files.read(file, HEAD, length), parser));
     }
 
-    /** Parses a record whose checksum is right. */
+    /** Parses a record whose checksum has been verified. */
     static <T> T parse(String file, byte[] record, Function<ByteReader, T> parser) throws DamagedLog {
         try {
             var in = new ByteReader(record);
@@ -88,10 +89,10 @@ final class WriteAheadLog {
     }
 
     /**
-     * Visits the records that are whole.
+     * Visits the intact records.
      *
-     * @return the offset after the last whole record
-     * @throws DamagedLog if a record is torn that is not the last one
+     * @return the offset after the last intact record
+     * @throws DamagedLog if a torn record is followed by an intact one
      */
     long scan(Visitor visitor) throws IOException {
         long at = 0;
@@ -103,7 +104,7 @@ final class WriteAheadLog {
         return at;
     }
 
-    /** Reads a record again that {@link #scan} has visited. */
+    /** Rereads a record that {@link #scan} has visited. */
     byte[] recordAt(long offset) throws IOException {
         int length = lengthAt(offset);
         if (length < 0) {
@@ -114,19 +115,22 @@ final class WriteAheadLog {
 
     private void requireNoRecordAfter(long torn) throws IOException {
         for (long start = torn + 1; start <= size - HEAD; start += BLOCK_BYTES) {
-            // Blocks overlap, so that a mark on a boundary is found.
+            // Blocks overlap, so that a magic number on a boundary is found.
             int length = (int) Math.min(BLOCK_BYTES + Integer.BYTES - 1, size - start);
             var block = ByteBuffer.wrap(files.read(file, start, length));
             for (int i = 0; i <= length - Integer.BYTES; i++) {
                 if (block.getInt(i) == MARK && lengthAt(start + i) >= 0) {
                     throw new DamagedLog(
-                            file, "is damaged at byte " + torn + ", and whole again from byte " + (start + i));
+                            file, "is damaged at byte " + torn + ", and intact again from byte " + (start + i));
                 }
             }
         }
     }
 
-    /** Returns the length of the record at an offset, or -1 if there is no whole one. The checksum is computed in blocks, because a damaged length can be huge. */
+    /**
+     * Returns the length of the record at an offset, or -1 if there is no intact record. The checksum is computed in
+     * blocks, because a damaged length can be huge.
+     */
     private int lengthAt(long at) throws IOException {
         if (at > size - HEAD) {
             return -1;

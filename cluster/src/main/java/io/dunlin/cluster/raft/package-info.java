@@ -1,6 +1,6 @@
 /**
- * How managers agree on the order of requests: MicroRaft, behind {@link io.dunlin.cluster.raft.Consensus}. Clock, randomness, threads, messages and files are handed in, so
- * that the same code runs in a simulation on virtual time.
+ * Raft consensus among the managers: MicroRaft, wrapped by {@link io.dunlin.cluster.raft.Consensus}. The clock,
+ * randomness, threads, transport and files are injected, so that the same code runs in a simulation on virtual time.
  */
 @NullMarked
 package io.dunlin.cluster.raft;

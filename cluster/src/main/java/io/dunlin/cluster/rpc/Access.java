@@ -1,6 +1,6 @@
 package io.dunlin.cluster.rpc;
 
-/** The role that a caller must have for an RPC. Each of the {@link RpcMethod} declares one. */
+/** The role that a caller must have for an RPC. Each {@link RpcMethod} declares one. */
 public enum Access {
     /** No certificate is needed. */
     ANYONE,

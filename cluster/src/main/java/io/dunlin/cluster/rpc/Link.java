@@ -20,9 +20,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** A TLS connection that carries frames: length (4) │ bytes. One thread reads, any thread writes. */
+/** A TLS connection that carries length-prefixed frames: length (4) │ bytes. One thread reads; any thread may write. */
 public final class Link implements Closeable {
-    /** A state with all its endpoints is the largest thing that is sent. */
+    /** The maximum frame size. The largest message is a snapshot of the cluster state. */
     public static final int MOST_BYTES = 64 << 20;
 
     private final String other;
@@ -40,11 +40,11 @@ public final class Link implements Closeable {
     }
 
     /**
-     * Connects to a manager, and makes sure that it is one.
+     * Connects to a manager and authenticates it.
      *
-     * @param patience for each step
-     * @throws Untrusted if it is not of the swarm
-     * @throws IOException if it is not reached. The message has its address
+     * @param patience the timeout for connecting, and for each read of the handshake
+     * @throws Untrusted if the peer does not belong to the swarm
+     * @throws IOException if the manager is unreachable; the message includes its address
      */
     public static Link connect(InetSocketAddress to, SSLContext tls, Duration patience) throws IOException {
         String other = to.getHostString() + ":" + to.getPort();
@@ -60,7 +60,7 @@ public final class Link implements Closeable {
         } catch (IOException e) {
             plain.close();
             throw untrusted(e)
-                    .orElseGet(() -> new IOException("manager " + other + " is not reached: " + e.getMessage(), e));
+                    .orElseGet(() -> new IOException("manager " + other + " is unreachable: " + e.getMessage(), e));
         }
     }
 
@@ -73,7 +73,7 @@ public final class Link implements Closeable {
         return Optional.empty();
     }
 
-    /** Takes a connection that somebody has made. */
+    /** Performs the server's TLS handshake on an accepted connection. */
     static Link accept(Socket plain, SSLContext tls, Duration patience) throws IOException {
         var socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, null, true);
         return begin(plain.getRemoteSocketAddress().toString(), plain, socket, false, patience);
@@ -89,7 +89,7 @@ public final class Link implements Closeable {
         return new Link(other, plain, socket);
     }
 
-    /** What the other side shows; empty: nothing. */
+    /** Returns the peer's certificate; empty if it presented none. */
     public Optional<X509Certificate> certificate() {
         try {
             return Optional.of((X509Certificate) socket.getSession().getPeerCertificates()[0]);
@@ -102,7 +102,7 @@ public final class Link implements Closeable {
         socket.setSoTimeout((int) patience.toMillis());
     }
 
-    /** Sends a frame that is not answered. */
+    /** Sends a frame without waiting for a response. */
     public synchronized void send(byte[] frame) throws IOException {
         out.writeInt(frame.length);
         out.write(frame);
@@ -118,15 +118,16 @@ public final class Link implements Closeable {
         int length = in.readInt();
         if (length < 0 || length > most) {
             throw new IOException(
-                    other + " sends a frame of " + Integer.toUnsignedString(length) + " bytes: allowed are " + most);
+                    other + " sent a frame of " + Integer.toUnsignedString(length) + " bytes: the maximum is " + most);
         }
         return length;
     }
 
     byte[] receiveBody(int length) throws IOException {
-        byte[] frame = in.readNBytes(length); // takes memory for what has come, not for what was promised
+        // Allocates memory for the bytes that arrive, not for the announced length.
+        byte[] frame = in.readNBytes(length);
         if (frame.length < length) {
-            throw new EOFException(other + " ended in the middle of a frame");
+            throw new EOFException(other + " closed the connection in the middle of a frame");
         }
         return frame;
     }
@@ -137,10 +138,10 @@ public final class Link implements Closeable {
     }
 
     /**
-     * Asks, and waits for the answer. One call at a time.
+     * Sends a request and waits for the response. Only one call may be in progress.
      *
-     * @throws Refused if the other side does not do it
-     * @throws IOException if it does not answer: whether it did it is open
+     * @throws Refused if the peer refuses the request
+     * @throws IOException if there is no response; the request may or may not have taken effect
      */
     public ByteReader call(byte[] question, Duration patience) throws IOException {
         patience(patience);
@@ -152,11 +153,15 @@ public final class Link implements Closeable {
             }
             return new ByteReader(reply.raw());
         } catch (MalformedBytes e) {
-            throw new IOException("manager " + other + " answers what this version does not know: " + e.getMessage());
+            throw new IOException(
+                    "manager " + other + " sent a response that this version cannot parse: " + e.getMessage());
         }
     }
 
-    /** Closes the connection without TLS's goodbye, which could block if the other side is gone. Frames have lengths, so a cut one is noticed. */
+    /**
+     * Closes the connection without a TLS close_notify, which could block if the peer is gone. Frames are
+     * length-prefixed, so truncation is still detected.
+     */
     @Override
     public void close() throws IOException {
         plain.close();

@@ -23,13 +23,13 @@ final class Quotas {
     static final int MAX_WORKER_FRAME = 1 << 20;
     static final int MAX_CONNECTIONS_PER_WORKER = 64;
 
-    /** A manager forwards the requests of many workers at the same time. */
+    /** A manager needs many connections, because it forwards the requests of many workers concurrently. */
     private static final int MAX_CONNECTIONS_PER_MANAGER = 512;
 
-    /** One for a node's watch and one for its requests. No other node can take these away. */
+    /** The connections that each worker is guaranteed: one for its long poll and one for its requests. */
     private static final int RESERVED_CONNECTIONS = 2;
 
-    /** The connections of all workers together, beyond the reserved ones. */
+    /** The maximum number of connections of all workers together, beyond the reserved ones. */
     static final int MAX_SHARED_CONNECTIONS = 512;
 
     static final int BYTES_PER_WORKER = 2 * MAX_WORKER_FRAME;
@@ -41,7 +41,7 @@ final class Quotas {
     private final Map<RpcServer.Client, Share> shares = new HashMap<>(); // guarded by this
     private int sharedConnections; // guarded by this
 
-    /** What one node holds. */
+    /** The connections and the memory budget of one node. */
     private static final class Share {
         final Set<Ticket> connections = new LinkedHashSet<>();
         final Semaphore bytes;
@@ -51,14 +51,18 @@ final class Quotas {
         }
     }
 
-    /** @param timeout how long a frame waits for its budget */
+    /**
+     * Creates the quotas.
+     *
+     * @param timeout how long a frame waits for its budget
+     */
     Quotas(Duration timeout) {
         this.timeout = timeout;
     }
 
     /**
-     * Admits a connection. At the limit it replaces the node's oldest idle connection, which may lead to an address that
-     * the node no longer has.
+     * Admits a connection. At the limit it replaces the node's oldest idle connection, which may come from an address
+     * that the node no longer has.
      *
      * @throws IOException if the node is at its limit and all of its connections are busy
      */
@@ -97,7 +101,7 @@ final class Quotas {
         }
     }
 
-    /** One admitted connection. Its methods are for the thread that serves it. */
+    /** One admitted connection. Not thread-safe: confined to the thread that serves the connection. */
     final class Ticket implements AutoCloseable {
         private final RpcServer.Client client;
         private final Share share;

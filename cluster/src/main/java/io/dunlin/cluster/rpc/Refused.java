@@ -2,22 +2,23 @@ package io.dunlin.cluster.rpc;
 
 import java.io.IOException;
 
-/** Who was called does not do what it was asked for, and says why. Asking again changes nothing. */
+/** Thrown when the peer refuses a request. The message gives the reason, and retrying does not help. */
 public final class Refused extends IOException {
     private static final long serialVersionUID = 1;
 
+    /** Released versions send and match this suffix, so it must not change. */
     private static final String REMOVED = " was removed from this swarm";
 
     public Refused(String message) {
         super(message);
     }
 
-    /** Refuses a node that the swarm has removed. */
+    /** Creates the refusal for a node that the swarm has removed. */
     public static Refused removed(String node) {
         return new Refused("node " + node + REMOVED);
     }
 
-    /** Whether the node that asked was removed, and will be refused everything. */
+    /** Returns whether the caller has been removed from the swarm, so that all of its requests will be refused. */
     public boolean isRemoval() {
         return String.valueOf(getMessage()).endsWith(REMOVED);
     }

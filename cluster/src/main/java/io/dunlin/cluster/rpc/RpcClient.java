@@ -16,13 +16,14 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * Calls managers, over connections that are kept: a handshake takes ten times as long as a call. One that was idle is asked first whether it still leads to a manager: where a
- * host was cut off, TCP finds that out after a quarter of an hour. Any thread.
+ * Calls managers over pooled connections, because a handshake takes ten times as long as a call. An idle connection is
+ * pinged before it is reused: TCP itself needs a quarter of an hour to detect a host that has been cut off.
+ * Thread-safe.
  */
 public final class RpcClient implements Closeable {
     private static final Duration FRESH = Duration.ofSeconds(1);
 
-    /** The time in which a host accepts a connection, or answers a ping. */
+    /** The timeout for connecting and for a ping. */
     private static final Duration MOMENT = Duration.ofSeconds(2);
 
     private static final byte[] PING = new ByteWriter().constant(RpcMethod.PING).toBytes();
@@ -32,14 +33,18 @@ public final class RpcClient implements Closeable {
     private final Map<InetSocketAddress, Queue<Idle>> idle = new ConcurrentHashMap<>();
     private final Set<Link> open = ConcurrentHashMap.newKeySet();
 
-    /** @param since when the connection was used last */
+    /**
+     * A pooled connection.
+     *
+     * @param since when the connection was last used, in nanoseconds on the monotonic clock
+     */
     private record Idle(Link link, long since) {}
 
     /**
-     * Prepares to call; the first call connects.
+     * Creates the client, which connects on its first call.
      *
-     * @param tls asked for each connection, as certificates are renewed
-     * @param nanoClock monotonic
+     * @param tls supplies the context for each new connection, because certificates are renewed
+     * @param nanoClock a monotonic clock, in nanoseconds
      */
     public RpcClient(Supplier<SSLContext> tls, LongSupplier nanoClock) {
         this.tls = tls;
@@ -47,10 +52,10 @@ public final class RpcClient implements Closeable {
     }
 
     /**
-     * Asks, and waits for the answer.
+     * Sends a request and waits for the response.
      *
-     * @throws Refused if the other side does not do it
-     * @throws IOException if it does not answer: whether it did it is open
+     * @throws Refused if the peer refuses the request
+     * @throws IOException if there is no response; the request may or may not have taken effect
      */
     public ByteReader call(InetSocketAddress to, byte[] question, Duration patience) throws IOException {
         Queue<Idle> kept = idle.computeIfAbsent(to, _ -> new ConcurrentLinkedQueue<>());
@@ -98,7 +103,7 @@ public final class RpcClient implements Closeable {
         link.close();
     }
 
-    /** Ends all connections: calls that are under way fail, and the next ones connect anew. */
+    /** Closes all connections. Calls in progress fail, and later calls reconnect. */
     public void reset() throws IOException {
         idle.clear();
         for (Link each : open) {

@@ -1,34 +1,37 @@
 package io.dunlin.cluster.rpc;
 
-/** The RPCs of a manager, each with the role that it requires. Append only: the position is the number on the wire. */
+/**
+ * The RPCs of a manager, each with the role that it requires. Constants may only be appended, because the ordinal is
+ * sent on the wire.
+ */
 public enum RpcMethod {
-    /** A node without a certificate shows a token, and gets one. */
+    /** Exchanges a join token for a node's first certificate. */
     JOIN(Access.ANYONE),
-    /** A node gets another certificate, also if its own has expired. */
+    /** Renews a node's certificate, even if it has expired. */
     RENEW(Access.EXPIRED_NODE),
-    /** A change of the swarm's state. Each command is authorized separately. */
+    /** Commits a change to the cluster state. Each command is authorized separately. */
     DECIDE(Access.NODE),
-    /** Messages of the consensus, several at a time. The answer confirms their arrival. */
+    /** Delivers a batch of Raft messages. The response acknowledges their receipt. */
     AGREE(Access.RAFT_PEER),
-    /** What the caller has to know, as soon as that is not what it knows. */
+    /** Long-polls for the caller's assignments, and returns as soon as they change. */
     WATCH(Access.NODE),
-    /** Finds a network by its name. */
+    /** Looks up a network by its name. */
     FIND(Access.NODE),
-    /** Managers tell each other where they are. They need that before they can elect a leader. */
+    /** Exchanges the managers' addresses, which they need before they can elect a leader. */
     MEET(Access.RAFT_PEER),
-    /** Whether the vote of a manager that was demoted may still be needed. */
+    /** Asks whether the vote of a demoted manager may still be needed. */
     NEED(Access.NODE),
-    /** Whether the connection still leads to a manager. */
+    /** Checks that the connection is still alive. */
     PING(Access.ANYONE),
-    /** Which of some nodes this manager hears now. */
+    /** Asks which of the given nodes are currently in contact with this manager. */
     HEAR(Access.MANAGER),
-    /** Has a manager hand on a question to a node that waits there for news. */
+    /** Asks a manager to deliver a query to a node that is polling it. */
     CARRY(Access.MANAGER),
-    /** A node answers a question. */
+    /** Returns a node's answer to a query. */
     RETURN(Access.NODE),
-    /** The content of a secret that a task of the caller gets. */
+    /** Fetches the content of a secret that a task of the caller uses. */
     SECRET(Access.NODE),
-    /** The private key of the root CA that is about to replace the current one. */
+    /** Fetches the private key of the root CA that is about to replace the current one. */
     ROOT_KEY(Access.MANAGER);
 
     private final Access access;

@@ -18,25 +18,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/** The port that a manager listens on. Each connection has a virtual thread, which answers one call after the other. */
+/** A manager's RPC server. Each connection has a virtual thread, which serves one call at a time. */
 public final class RpcServer implements Closeable {
-    /** Connections that have not shown yet who they are, or have no certificate. Beyond it the oldest one ends: whoever belongs here needs milliseconds. */
+    /**
+     * The maximum number of unauthenticated connections. Beyond it the oldest one is closed; a legitimate peer
+     * authenticates within milliseconds.
+     */
     private static final int MOST_STRANGERS = 64;
 
     private static final Duration PATIENCE_WITH_STRANGERS = Duration.ofSeconds(10);
 
-    /** Whoever has a certificate and nothing to say for longer connects again. */
+    /** The idle timeout of an authenticated connection, after which the peer must reconnect. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private static final Duration FRAME_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The pause after a failed accept. Without file descriptors it fails at once, and the loop would spin. */
+    /** The delay after a failed accept. Without free file descriptors, accept fails at once and the loop would spin. */
     static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
     private final ServerSocket server;
     private final Supplier<SSLContext> tls;
     private final Supplier<Callee> callees;
-    private final Deque<Socket> strangers = new ArrayDeque<>(); // under itself
+    private final Deque<Socket> strangers = new ArrayDeque<>(); // guarded by itself
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Quotas quotas = new Quotas(FRAME_TIMEOUT);
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -45,20 +48,20 @@ public final class RpcServer implements Closeable {
     /** The node whose quota a connection counts against. */
     public record Client(String node, boolean isManager) {}
 
-    /** Answers the calls of one connection. */
+    /** Serves the calls of one connection. */
     public interface Callee {
         /**
          * Identifies the caller; empty if it has no valid certificate, which limits it to small frames.
          *
-         * @param shown the caller's certificate; empty: it has none
+         * @param shown the caller's certificate; empty if it presented none
          */
         Optional<Client> identify(Optional<X509Certificate> shown);
 
         /**
-         * Does what is asked for.
+         * Serves a request and returns the response.
          *
-         * @param shown the same
-         * @throws Refused if it does not do it
+         * @param shown the caller's certificate; empty if it presented none
+         * @throws Refused if the request is refused
          */
         byte[] answer(Optional<X509Certificate> shown, byte[] question) throws IOException;
     }
@@ -70,11 +73,11 @@ public final class RpcServer implements Closeable {
     }
 
     /**
-     * Listens.
+     * Starts a server.
      *
-     * @param tls asked for each connection, as certificates are renewed
-     * @param callees one for each connection
-     * @throws IOException if the port is taken
+     * @param tls supplies the context for each new connection, because certificates are renewed
+     * @param callees creates a handler for each connection
+     * @throws IOException if the address cannot be bound
      */
     public static RpcServer open(InetSocketAddress at, Supplier<SSLContext> tls, Supplier<Callee> callees)
             throws IOException {
@@ -95,7 +98,7 @@ public final class RpcServer implements Closeable {
         return gate;
     }
 
-    /** Where it listens. */
+    /** Returns the address on which the server listens. */
     public InetSocketAddress address() {
         return (InetSocketAddress) server.getLocalSocketAddress();
     }
@@ -155,7 +158,7 @@ public final class RpcServer implements Closeable {
             Callee callee = callees.get();
             Optional<X509Certificate> shown = link.certificate();
             Optional<Client> client = callee.identify(shown);
-            while (client.isEmpty()) { // a signing request with a token takes less than 1 KiB
+            while (client.isEmpty()) { // A signing request with a token takes less than 1 KiB.
                 link.send(reply(callee, shown, link.receive(Quotas.SMALL_FRAME)));
             }
             isKnown(plain);
@@ -169,7 +172,7 @@ public final class RpcServer implements Closeable {
                 }
             }
         } catch (IOException e) {
-            // it has ended, or is no caller of ours
+            // The connection was closed or timed out, or the peer does not speak this protocol.
         } finally {
             open.remove(plain);
             isKnown(plain);
@@ -182,11 +185,11 @@ public final class RpcServer implements Closeable {
         } catch (Refused e) {
             return Link.answer(null, String.valueOf(e.getMessage()));
         } catch (MalformedBytes e) {
-            return Link.answer(null, "this manager does not know what is asked for, upgrade it: " + e.getMessage());
+            return Link.answer(null, "this manager cannot parse the request, so upgrade it: " + e.getMessage());
         }
     }
 
-    /** Ends all connections. */
+    /** Stops listening and closes all connections. */
     @Override
     public void close() throws IOException {
         server.close();

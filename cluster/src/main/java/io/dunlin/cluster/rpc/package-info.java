@@ -1,4 +1,7 @@
-/** Connections between the nodes of a swarm: mutual TLS 1.3 on one TCP port, and calls on it that are answered or refused in words. */
+/**
+ * RPC between the nodes of a swarm, over mutual TLS 1.3 on one TCP port. Each call returns a response, or a refusal
+ * with a reason.
+ */
 @NullMarked
 package io.dunlin.cluster.rpc;
 

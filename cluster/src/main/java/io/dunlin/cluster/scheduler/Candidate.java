@@ -7,7 +7,7 @@ import io.dunlin.cluster.state.TaskText;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A node while tasks are placed, with those that it has by then. */
+/** A node during scheduling, with the tasks and reservations that have been counted on it so far. */
 final class Candidate {
     private final TaskPlace place;
     private final Map<String, Integer> byService = new HashMap<>();
@@ -33,10 +33,10 @@ final class Candidate {
         return place.isLost();
     }
 
-    /** Whether somebody wants it empty. */
+    /** Returns whether the node's tasks must be moved elsewhere. */
     boolean isDrained() {
         return place.node().availability() == Availability.DRAIN
-                || place.means().kinds().isEmpty(); // it is about to stop
+                || place.means().kinds().isEmpty(); // The node is shutting down.
     }
 
     int tasks() {
@@ -55,7 +55,7 @@ final class Candidate {
         count(service, wanted, -1);
     }
 
-    /** Counts a task that is being ended: its room is not free yet. */
+    /** Counts a task that is shutting down, whose resources are still reserved. */
     void addEnding(ServiceTasks wanted) {
         freeMilliCpus -= wanted.reserved().milliCpus();
         freeMemory -= wanted.reserved().memoryBytes();
@@ -68,7 +68,9 @@ final class Candidate {
         freeMemory -= difference * wanted.reserved().memoryBytes();
     }
 
-    /** Whether a task that is here can stay. Less room than it reserved does not end it: it runs. */
+    /**
+     * Returns whether a task that is already on this node can stay. A lack of capacity does not evict a running task.
+     */
     boolean canKeep(ServiceTasks wanted) {
         return !place.isLost()
                 && !isDrained()
@@ -76,38 +78,41 @@ final class Candidate {
                 && wanted.constraints().stream().allMatch(constraint -> constraint.allows(place.node()));
     }
 
-    /** Why no task can come here; empty: one can. */
+    /** Returns why this node cannot take a new task of the service; empty if it can. */
     String refusal(String service, ServiceTasks wanted) {
         if (place.isLost()) {
             return "lost";
         }
         if (place.isDeaf()) {
-            return "not doing what managers tell it";
+            return "unresponsive";
         }
         if (place.node().availability() != Availability.ACTIVE) {
             return "not active";
         }
         if (!place.means().kinds().contains(wanted.kind())) {
-            return "not able to run its kind of tasks (" + wanted.kind() + ")";
+            return "unable to run tasks of this kind (" + wanted.kind() + ")";
         }
         if (place.node().level() < ClusterState.OF_SECRETS && TaskText.hasSecrets(wanted.run())) {
-            return "of a version without secrets";
+            return "on a version that does not support secrets";
         }
         for (Constraint constraint : wanted.constraints()) {
             if (!constraint.allows(place.node())) {
-                return "not " + constraint;
+                return "excluded by the constraint " + constraint;
             }
         }
         if (wanted.mostOnNode() > 0 && tasksOf(service) >= wanted.mostOnNode()) {
-            return "with " + wanted.mostOnNode() + " tasks of it already";
+            return "at the limit of " + wanted.mostOnNode() + " tasks per node";
         }
         if (isShort(freeMilliCpus, wanted.reserved().milliCpus())) {
-            return "without that much processor time";
+            return "short of CPU";
         }
-        return isShort(freeMemory, wanted.reserved().memoryBytes()) ? "without that much memory" : "";
+        return isShort(freeMemory, wanted.reserved().memoryBytes()) ? "short of memory" : "";
     }
 
-    /** Less than nothing is free where tasks stay that reserve more than there is. Who reserves nothing comes all the same. */
+    /**
+     * Returns whether a reservation does not fit. The free amount is negative on an overcommitted node, which still
+     * accepts tasks that reserve nothing.
+     */
     private static boolean isShort(long free, long reserved) {
         return reserved > 0 && free < reserved;
     }

@@ -6,34 +6,35 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A condition on nodes, as Docker's users write it: {@code node.role==worker}, {@code node.labels.zone != a}. Letter case makes no difference but in the names of labels.
+ * A placement constraint in Docker's syntax, such as {@code node.role==worker} or {@code node.labels.zone != a}. Only
+ * label names are case-sensitive.
  *
- * @param key what is looked at
- * @param isEqual whether it has to be the value, or must not
+ * @param key the node attribute to compare
+ * @param isEqual true for {@code ==}, false for {@code !=}
  */
 public record Constraint(String key, boolean isEqual, String value) {
     private static final String LABELS = "node.labels.";
     private static final Pattern FORM = Pattern.compile("\\s*([^\\s=!]+)\\s*(==|!=)\\s*(.*?)\\s*");
-    private static final String KEYS = "allowed are node.id, node.hostname, node.role and node.labels.NAME";
+    private static final String KEYS = "expected node.id, node.hostname, node.role or node.labels.NAME";
 
     /**
-     * Reads a condition.
+     * Parses a constraint.
      *
-     * @throws IllegalArgumentException it is none; the message says what is
+     * @throws IllegalArgumentException if the text is not a constraint; the message gives the syntax
      */
     public static Constraint parse(String text) {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException(
-                    "constraint \"" + text + "\": " + KEYS + ", with == or != and a value (like node.role==worker)");
+            throw new IllegalArgumentException("invalid constraint \"" + text + "\": " + KEYS
+                    + ", with == or != and a value (like node.role==worker)");
         }
         return new Constraint(parseKey(matcher.group(1)), matcher.group(2).equals("=="), matcher.group(3));
     }
 
     /**
-     * Reads the name of something that nodes have.
+     * Parses the name of a node attribute.
      *
-     * @throws IllegalArgumentException they have nothing of that name; the message says what they have
+     * @throws IllegalArgumentException if there is no such attribute; the message lists the valid ones
      */
     public static String parseKey(String text) {
         String small = text.toLowerCase(Locale.ROOT);
@@ -41,12 +42,12 @@ public record Constraint(String key, boolean isEqual, String value) {
             return LABELS + text.substring(LABELS.length());
         }
         if (!small.equals("node.id") && !small.equals("node.hostname") && !small.equals("node.role")) {
-            throw new IllegalArgumentException("\"" + text + "\" is nothing that nodes have: " + KEYS);
+            throw new IllegalArgumentException("\"" + text + "\" is not a node attribute: " + KEYS);
         }
         return small;
     }
 
-    /** Returns what a node has under a key, such as {@code node.labels.zone}; empty: nothing. */
+    /** Returns the value of a node attribute, such as {@code node.labels.zone}; empty if it is not set. */
     static String valueOf(NodeEntry node, String key) {
         return switch (key) {
             case "node.id" -> node.id();

@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the nodes for one service's tasks, one after the other. A task goes where the service has fewest, then where there are fewest at all. */
+/**
+ * Selects the nodes for the tasks of one service, one task at a time. After the placement preferences, it prefers the
+ * node with the fewest tasks of this service, and then the node with the fewest tasks in total.
+ */
 final class NodeSelector {
     private final String service;
     private final ServiceTasks wanted;
@@ -36,7 +39,7 @@ final class NodeSelector {
         }
     }
 
-    /** Returns the node that the next task fits best, and counts the task there; empty: no node takes it. */
+    /** Selects the best node for the next task and counts the task on it; empty if no node is suitable. */
     Optional<Candidate> take() {
         Map<String, Integer> inGroup = new HashMap<>();
         groups.forEach((candidate, path) ->
@@ -69,13 +72,13 @@ final class NodeSelector {
         return Objects.requireNonNull(groups.get(candidate));
     }
 
-    /** How many nodes refuse the service, by reason. */
+    /** Describes how many nodes are unsuitable for each reason. */
     String refusals() {
         Map<String, Long> reasons = candidates.stream()
                 .collect(Collectors.groupingBy(
                         candidate -> candidate.refusal(service, wanted), TreeMap::new, Collectors.counting()));
         return reasons.isEmpty()
-                ? "no node has offered to run tasks yet"
+                ? "no node has reported that it can run tasks yet"
                 : reasons.entrySet().stream()
                         .map(reason ->
                                 reason.getValue() + (reason.getValue() == 1 ? " is " : " are ") + reason.getKey())

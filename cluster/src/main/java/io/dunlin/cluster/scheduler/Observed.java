@@ -5,11 +5,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the manager that plans has seen itself, beside what managers agree on. Clocks of hosts differ, so it measures times by its own.
+ * The leader's own observations, which the scheduler uses in addition to the cluster state. Durations are measured on
+ * the leader's clock, because the clocks of hosts differ.
  *
- * @param lost ids of nodes that gossip and the managers both hold for dead
- * @param deaf ids of nodes that are there and do not do what managers tell them, such as one whose disk is full. They get no tasks, and keep those that run
- * @param running for how long tasks have run, by their ids
+ * @param lost the ids of the nodes that both gossip and the managers consider down
+ * @param deaf the ids of the nodes that are up but do not acknowledge assignments, for example because their disk is
+ *     full. They get no new tasks, and keep their running ones
+ * @param running how long each task has been running, by task id
  */
 public record Observed(Set<String> lost, Set<String> deaf, Map<String, Duration> running) {
     public static final Observed NOTHING = new Observed(Set.of(), Set.of(), Map.of());

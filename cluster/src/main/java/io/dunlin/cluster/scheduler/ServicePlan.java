@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Plans the tasks of one service: first {@link #tidy}, then {@link #complete} once all services have done the former, as each has to count what the others keep.
+ * Plans the tasks of one service in two passes. {@link #tidy} runs for all services before {@link #complete} runs for
+ * any, because placement must account for the tasks that other services keep.
  */
 final class ServicePlan {
     private final String service;
@@ -25,16 +26,16 @@ final class ServicePlan {
     private final Map<String, Candidate> candidates;
     private final Observed observed;
 
-    /** By slot, or by node where the service runs on every one. */
+    /** The service's slots, by slot number, or by node id if the service is global. */
     private final Map<String, Slot> seats = new TreeMap<>();
 
     final List<TaskEntry> begun = new ArrayList<>();
     final List<String> ended = new ArrayList<>();
 
-    /** Why the service does not get all its tasks, for people; empty: it does. */
+    /** The human-readable reason why tasks of the service are pending; empty if none are. */
     String waits = "";
 
-    /** How long it takes until the next task can be exchanged, if only time is missing. */
+    /** The time until the rolling update can continue, if it waits only for its update delay. */
     Duration again = TaskPlanner.Step.NEVER;
 
     ServicePlan(
@@ -72,20 +73,20 @@ final class ServicePlan {
         return candidate == null || candidate.isLost();
     }
 
-    /** Whether its node should have heard of it long ago, and has not said so. */
+    /** Returns whether the task's node is overdue in acknowledging its assignment or its stop request. */
     private boolean isUnheard(TaskEntry task) {
         return observed.deaf().contains(task.node())
                 && (task.phase() == TaskPhase.ASSIGNED || !task.isWanted() && task.phase() != TaskPhase.ENDING);
     }
 
-    /** Whether a task can stay where it is. One that has done all that was wanted is not done again elsewhere. */
+    /** Returns whether a task can stay on its node. A completed task is never run again elsewhere. */
     private boolean isWellPlaced(TaskEntry task) {
         Candidate candidate = candidates.get(task.node());
         return task.phase() == TaskPhase.COMPLETE && isCurrent(task)
                 || candidate != null && candidate.canKeep(wanted) && !isUnheard(task);
     }
 
-    /** Finds the task that runs what is wanted now, where it can stay. */
+    /** Finds the slot's task that has the current specification and can stay on its node. */
     private Optional<TaskEntry> current(Slot seat) {
         return seat.tasks.stream()
                 .filter(this::isCurrent)
@@ -97,9 +98,12 @@ final class ServicePlan {
         return task.run().equals(wanted.run());
     }
 
-    // ------------------------------------------------------------------ what there is
+    // ------------------------------------------------------------------ existing tasks
 
-    /** Ends what has a successor that runs, and what is too much. The rest is counted on its nodes. */
+    /**
+     * Stops the tasks whose replacement is running, and the surplus ones. The remaining tasks are counted on their
+     * nodes.
+     */
     void tidy() {
         for (Slot seat : seats.values()) {
             Optional<TaskEntry> kept = current(seat);
@@ -119,7 +123,10 @@ final class ServicePlan {
         }
     }
 
-    /** A service that runs on every node has no other place for what a node is not to run. What is on a lost node stays: it may run. */
+    /**
+     * Returns whether a global service's task must stop without a replacement, because its node is no longer eligible.
+     * A task on a lost node is kept, because it may still be running.
+     */
     private boolean isUseless(TaskEntry task) {
         return wanted.isOnEveryNode() && !isLost(task) && !isWellPlaced(task);
     }
@@ -164,14 +171,14 @@ final class ServicePlan {
                 .orElse(0);
     }
 
-    // ------------------------------------------------------------------ what is missing
+    // ------------------------------------------------------------------ new tasks
 
-    /** Whether some task still runs what the service ran before its last change. */
+    /** Returns whether a task still has an earlier specification. */
     boolean isChanging() {
         return tasks().anyMatch(task -> !isCurrent(task));
     }
 
-    /** Whether a task fails that runs what the service runs since its last change. */
+    /** Returns whether a task with the current specification has failed. */
     boolean isFailing() {
         return tasks().anyMatch(task -> isCurrent(task) && task.phase() == TaskPhase.FAILED);
     }
@@ -180,7 +187,7 @@ final class ServicePlan {
         return seats.values().stream().flatMap(seat -> seat.tasks.stream());
     }
 
-    /** Begins what is missing, and exchanges what is outdated. */
+    /** Starts the missing tasks, and advances the rolling update of the outdated ones. */
     void complete(Supplier<String> ids) {
         var choice = new NodeSelector(service, wanted, candidates.values());
         replaceMisplaced(choice, ids);
@@ -212,7 +219,7 @@ final class ServicePlan {
             }
             Optional<Candidate> node = choice.take();
             if (node.isEmpty()) {
-                waits = missing + " of " + wanted.replicas() + " tasks find no node: " + choice.refusals();
+                waits = missing + " of " + wanted.replicas() + " tasks have no suitable node: " + choice.refusals();
                 return;
             }
             begin(slot, node.get(), ids);
@@ -224,7 +231,10 @@ final class ServicePlan {
         begun.add(TaskEntry.of(ids.get(), service, slot, node.id(), wanted.run()));
     }
 
-    /** Finds other nodes for tasks whose own are lost, drained or no longer fit. What still runs there goes on until its successor runs. */
+    /**
+     * Reschedules the tasks whose nodes are lost, drained or no longer eligible. An old task keeps running until its
+     * replacement runs.
+     */
     private void replaceMisplaced(NodeSelector choice, Supplier<String> ids) {
         for (Slot seat : seats.values()) {
             if (wanted.isOnEveryNode() || seat.isEmpty() || seat.tasks.stream().anyMatch(this::isWellPlaced)) {
@@ -234,7 +244,8 @@ final class ServicePlan {
             if (node.isPresent()) {
                 begin(seat.slot, node.get(), ids);
             } else {
-                waits = "task " + seat.slot + " finds no other node: " + choice.refusals();
+                waits = "task " + seat.slot + " cannot be rescheduled, because no other node is suitable: "
+                        + choice.refusals();
                 endAll(seat, this::isOnDrainedNode);
             }
         }
@@ -262,16 +273,17 @@ final class ServicePlan {
                 return;
             }
             boolean isStartFirst = wanted.renewal().isStartFirst();
-            if (!isStartFirst) { // their room is free then
+            if (!isStartFirst) { // Stopping the old tasks first frees their resources.
                 seat.tasks.forEach(task -> countOn(task).ifPresent(node -> node.remove(service, wanted)));
             }
             Optional<Candidate> node = wanted.isOnEveryNode() ? sameNode(seat) : choice.take();
             if (node.isEmpty()) {
-                waits = "task " + seat.slot + " stays as it is, as no node takes another one: " + choice.refusals();
+                waits = "task " + seat.slot + " cannot be updated, because no node is suitable for its replacement: "
+                        + choice.refusals();
                 if (!isStartFirst) {
                     seat.tasks.forEach(task -> countOn(task).ifPresent(there -> there.add(service, wanted)));
                 }
-                continue; // another one may be on a node that does
+                continue; // The node of another slot may have capacity.
             }
             free--;
             if (isStartFirst) {
@@ -287,7 +299,7 @@ final class ServicePlan {
                 .filter(node -> node.refusal(service, wanted).isEmpty());
     }
 
-    /** Whether the next exchange has to wait for this one. */
+    /** Returns whether a slot's update is still in progress, and so counts against the update parallelism. */
     private boolean isBeingExchanged(Slot seat) {
         if (seat.isEmpty()) {
             return seat.isEnding;

@@ -11,15 +11,18 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Which tasks a service wants: how many, where, and how they make way for others. It is kept among the {@linkplain ServiceEntry#settings() settings} of the service.
+ * The desired state of a service's tasks: their specification, number, placement and update policy. It is stored in the
+ * service's {@linkplain ServiceEntry#settings() settings}.
  *
- * @param run what each of them runs, which only nodes read
- * @param kind of tasks, as nodes {@linkplain io.dunlin.cluster.state.TaskMeans#kinds() offer} them
- * @param replicas how many; {@link #ON_EVERY_NODE}: one on each node that fits
- * @param constraints all of which a node has to fit
- * @param spread keys such as {@code node.labels.zone}: tasks are first spread over the values of the first one, then inside of each over those of the next
- * @param reserved for each task
- * @param mostOnNode tasks on one node; 0: any number
+ * @param run the encoded task specification, which is opaque to the scheduler
+ * @param kind the kind of task, which a node must {@linkplain io.dunlin.cluster.state.TaskMeans#kinds() support}
+ * @param replicas the number of tasks; {@link #ON_EVERY_NODE} for a global service, which runs one task on each
+ *     eligible node
+ * @param constraints the placement constraints, all of which a node must satisfy
+ * @param spread the placement preferences, such as {@code node.labels.zone}: tasks are spread over the values of the
+ *     first key, and within each value over those of the next
+ * @param reserved the resources that each task reserves
+ * @param mostOnNode the maximum number of tasks per node; 0 means unlimited
  */
 public record ServiceTasks(
         String run,
@@ -32,13 +35,22 @@ public record ServiceTasks(
         UpdateConfig renewal) {
     public static final int ON_EVERY_NODE = -1;
 
-    /** More than a swarm runs, and less than what would fill the managers' memory by a slip of the hand. */
+    /**
+     * The maximum number of replicas: more than a real swarm needs, but few enough that a typo cannot exhaust the
+     * managers' memory.
+     */
     public static final int MOST = 10_000;
 
-    /** The longest update delay that is accepted, and that the scheduler waits at a time for one that an earlier release accepted. */
+    /**
+     * The maximum update delay. If an earlier release accepted a longer one, the scheduler waits for it in steps of
+     * this length.
+     */
     public static final Duration MAX_PAUSE = Duration.ofDays(365);
 
-    /** Managers keep what a task runs with each of them. */
+    /**
+     * The maximum of the specification's length times the number of replicas, because managers store a copy with each
+     * task.
+     */
     private static final int MOST_TEXT = 16 << 20;
 
     private static final String REPLICAS = "tasks.replicas";
@@ -52,21 +64,24 @@ public record ServiceTasks(
     private static final String START_FIRST = "renewal.isStartFirst";
     private static final String TAKEN_BACK = "renewal.isTakenBack";
 
-    /** Stands where a service went back by itself: it does so once for each change. */
+    /** The setting that marks an automatic rollback, which happens at most once per update. */
     private static final String WENT_BACK = "renewal.wentBack";
 
     private static final String CHANGED = "run.changedMillis";
 
-    /** The time in which new tasks show that they work, also when the last one is exchanged. */
+    /**
+     * The monitoring period after an update starts, during which a failure triggers a rollback even if all tasks have
+     * been replaced.
+     */
     private static final long TRIAL_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /**
-     * How tasks make way for those that run something newer.
+     * The rolling update policy of a service.
      *
-     * @param atATime how many tasks are exchanged at the same time; 0: all
-     * @param pause for how long a new task has to run before the next one is exchanged
-     * @param isStartFirst whether the new task runs before the one that it replaces ends
-     * @param isTakenBack whether the service goes back to what it ran before once a new task fails. Otherwise the exchange stands still
+     * @param atATime the number of tasks that are updated at the same time; 0 means all
+     * @param pause the update delay: how long a new task must run before the next one is updated
+     * @param isStartFirst whether the new task starts before the old one stops
+     * @param isTakenBack whether the service is rolled back when a new task fails; otherwise the update pauses
      */
     public record UpdateConfig(int atATime, Duration pause, boolean isStartFirst, boolean isTakenBack) {
         public static final UpdateConfig DEFAULT = new UpdateConfig(1, Duration.ZERO, false, false);
@@ -82,17 +97,18 @@ public record ServiceTasks(
     public ServiceTasks {
         if (replicas < ON_EVERY_NODE || replicas > MOST || mostOnNode < 0) {
             throw new IllegalArgumentException(
-                    replicas + " tasks, at most " + mostOnNode + " on a node: allowed are 0 to " + MOST);
+                    replicas + " replicas with at most " + mostOnNode + " per node: expected 0 to " + MOST);
         }
         if ((long) run.length() * Math.max(1, replicas) > MOST_TEXT) {
-            throw new IllegalArgumentException("what a task runs has " + run.length() + " characters, and that "
-                    + replicas + " times: allowed are " + MOST_TEXT + " in all. Give large settings to tasks in files");
+            throw new IllegalArgumentException("the task specification has " + run.length()
+                    + " characters, and is stored for " + replicas + " replicas: the maximum total is " + MOST_TEXT
+                    + ". Pass large settings to tasks in files");
         }
         constraints = List.copyOf(constraints);
         spread = spread.stream().map(Constraint::parseKey).toList();
     }
 
-    /** Returns some tasks on whichever nodes. */
+    /** Returns the desired state of a replicated service without constraints or reservations. */
     public static ServiceTasks of(String kind, String run, int replicas) {
         return new ServiceTasks(run, kind, replicas, List.of(), List.of(), Resources.NONE, 0, UpdateConfig.DEFAULT);
     }
@@ -116,17 +132,20 @@ public record ServiceTasks(
         return read(service.settings());
     }
 
-    /** Returns how many tasks a service asks for at most on so many nodes, without reading its other settings; 0 if that cannot be read. */
+    /**
+     * Returns the maximum number of tasks of a service in a swarm with this many nodes, without parsing its other
+     * settings; 0 if the replica count is unreadable.
+     */
     public static long count(ServiceEntry service, int nodes) {
         try {
             long replicas = number(service.settings(), REPLICAS);
             return replicas == ON_EVERY_NODE ? nodes : Math.clamp(replicas, 0, MOST);
         } catch (NumberFormatException _) {
-            return 0; // such a service is not scheduled, and the scheduler reports it
+            return 0; // Such a service is not scheduled, and the scheduler reports it.
         }
     }
 
-    /** Tells an operator that the settings of a service cannot be read, and what to do. */
+    /** Returns the message, with the remedy, for a service whose settings cannot be parsed. */
     public static String unreadable(String reason) {
         return "its stored settings cannot be read (" + reason.replaceAll("\\p{Cc}", " ")
                 + "): remove the service and create it again, or upgrade this node if a later version wrote them";
@@ -178,9 +197,10 @@ public record ServiceTasks(
     }
 
     /**
-     * Returns the settings of a service with these tasks in place of those that it has. What it ran before can be {@linkplain #before had back}.
+     * Returns a service's settings updated to this desired state. A changed specification keeps the previous one for a
+     * {@linkplain #before rollback}.
      *
-     * @param nowMillis the time of the change
+     * @param nowMillis the time of the update, in milliseconds since the epoch
      */
     public SortedMap<String, String> in(SortedMap<String, String> settings, long nowMillis) {
         var after = new TreeMap<>(settings);
@@ -194,7 +214,10 @@ public record ServiceTasks(
         return Collections.unmodifiableSortedMap(after);
     }
 
-    /** Returns the settings of a service whose tasks run again what they ran before the last change of that; empty if there was none. How many there are, and where, stays as it is. */
+    /**
+     * Returns a service's settings rolled back to the previous task specification; empty if there is none. The replica
+     * count and the placement are unchanged.
+     */
     public static SortedMap<String, String> before(SortedMap<String, String> settings, long nowMillis) {
         String run = settings.get(ServiceEntry.BEFORE);
         return run == null
@@ -203,9 +226,10 @@ public record ServiceTasks(
     }
 
     /**
-     * The same for a service that goes back by itself.
+     * Returns a service's settings after an automatic rollback.
      *
-     * @param failing what was found to fail. If the service runs something else by now, its settings stay as they are
+     * @param failing the specification that was found to fail. If the service has been updated since, its settings are
+     *     returned unchanged
      */
     public static SortedMap<String, String> takenBack(
             SortedMap<String, String> settings, String failing, long nowMillis) {
@@ -217,7 +241,7 @@ public record ServiceTasks(
         return after;
     }
 
-    /** Whether a service goes back to what it ran before if that fails which it runs now. */
+    /** Returns whether a failure of the current specification triggers an automatic rollback. */
     static boolean isToBeTakenBack(Map<String, String> settings, boolean isChanging, long nowMillis) {
         return (isChanging || nowMillis - number(settings, CHANGED) < TRIAL_MILLIS)
                 && settings.containsKey(TAKEN_BACK)

@@ -6,17 +6,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What one task of a service is there for: the second of three, or the one on a certain node. Usually a seat has one task, and two while one makes way for another: the one that was there runs
- * until the next one does.
+ * One replica position of a service, such as the second of three, or one node of a global service. A slot usually has
+ * one task, and has two while an old task keeps running until its replacement runs.
  */
 final class Slot {
-    /** The number of the seat in its service, from 1; 0: the service runs on every node. */
+    /** The slot number, starting at 1; 0 for a global service. */
     final int slot;
 
-    /** Tasks that are wanted, the longest-running ones first. */
+    /** The tasks whose desired state is running, longest-running first. */
     final List<TaskEntry> tasks = new ArrayList<>();
 
-    /** Whether a task of it is being ended on a node that is there. */
+    /** Whether a task of this slot is shutting down on a live node. */
     boolean isEnding;
 
     Slot(int slot) {

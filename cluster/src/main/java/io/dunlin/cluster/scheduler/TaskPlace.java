@@ -4,10 +4,10 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.TaskMeans;
 
 /**
- * A node that tasks can run on.
+ * A node as the scheduler sees it.
  *
- * @param isLost whether gossip and the managers both hold it for dead. A node that is only slow keeps its tasks
- * @param isDeaf whether it does not do what managers tell it
- * @param means what it offers to its tasks
+ * @param isLost whether both gossip and the managers consider the node down. A node that is merely slow keeps its tasks
+ * @param isDeaf whether the node fails to acknowledge its assignments
+ * @param means the node's capacity for tasks
  */
 record TaskPlace(NodeEntry node, boolean isLost, boolean isDeaf, TaskMeans means) {}

@@ -17,26 +17,31 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Compares the tasks that there are with those that services want. A task that can stay where it is stays there: nothing moves only because another node has less to do. One that has to make
- * way ends when its successor runs.
+ * The scheduler: it compares the existing tasks with the desired state of the services, and computes the next step. It
+ * never rebalances, so a task that can stay on its node stays there. A task that must move is stopped once its
+ * replacement runs.
  */
 public final class TaskPlanner {
-    /** Each task has what it runs with it, and an entry of the managers' log has its limits. */
+    /**
+     * The maximum number of tasks started in one step. Each task carries its specification, and the size of a Raft log
+     * entry is limited.
+     */
     private static final int MOST_AT_ONCE = 500;
 
-    /** The same limit in characters of task specifications. A single task may exceed it. */
+    /** The maximum total length of the task specifications in one step, in characters. A single task may exceed it. */
     private static final int MAX_TEXT_AT_ONCE = 1 << 20;
 
     private TaskPlanner() {}
 
     /**
-     * The next step towards what is wanted.
+     * The next step towards the desired state.
      *
-     * @param command begins and ends tasks. It may have nothing to do
-     * @param failing services that are to go back to what they ran before, with what fails, by their ids
-     * @param waiting why a service does not get all its tasks, by its id, for people
-     * @param errors why a service could not be planned at all, by its id. Its tasks stay as they are, and it is also in {@code waiting}
-     * @param again how long it takes until there is more to do if nothing else happens
+     * @param command the tasks to start and to stop, possibly none
+     * @param failing the failing specification of each service that must be rolled back, by service id
+     * @param waiting the human-readable reason why tasks are pending, by service id
+     * @param errors the reason why a service could not be planned at all, by service id. Its tasks are left unchanged,
+     *     and it also appears in {@code waiting}
+     * @param again the time until the next step is due if nothing else changes
      */
     public record Step(
             PlanTasks command,
@@ -44,7 +49,7 @@ public final class TaskPlanner {
             Map<String, String> waiting,
             Map<String, String> errors,
             Duration again) {
-        /** There is nothing more to do. */
+        /** The delay that means that no further step is due. */
         public static final Duration NEVER = Duration.ofDays(1_000_000);
 
         public boolean isNothing() {
@@ -53,10 +58,10 @@ public final class TaskPlanner {
     }
 
     /**
-     * Plans a step.
+     * Computes the next step.
      *
-     * @param ids makes one for each new task
-     * @param nowMillis the time, in milliseconds since 1970
+     * @param ids generates the id of each new task
+     * @param nowMillis the current time, in milliseconds since the epoch
      */
     public static Step plan(ClusterState state, Observed observed, Supplier<String> ids, long nowMillis) {
         Map<String, Candidate> candidates = candidates(state, observed);
@@ -93,7 +98,8 @@ public final class TaskPlanner {
         var begun = new ArrayList<TaskEntry>();
         var ended = new ArrayList<String>();
         Duration again = Step.NEVER;
-        // a service whose tasks are being replaced gets its room back before another one that waits for some
+        // Services that are being updated come first, so that they reclaim their capacity before a pending service
+        // takes it.
         List<Map.Entry<String, ServicePlan>> order = plans.entrySet().stream()
                 .sorted(Comparator.comparing(each -> !each.getValue().isChanging()))
                 .toList();
@@ -119,10 +125,10 @@ public final class TaskPlanner {
     }
 
     private static String internalError(RuntimeException failure) {
-        return "the scheduler failed on it: " + failure;
+        return "internal error in the scheduler: " + failure;
     }
 
-    /** Returns as many tasks as fit into one log entry. The next step begins the others. */
+    /** Returns as many tasks as fit into one log entry. The next step starts the others. */
     private static List<TaskEntry> firstBatch(List<TaskEntry> begun) {
         long text = 0;
         int count = 0;
@@ -138,7 +144,7 @@ public final class TaskPlanner {
 
     private static Map<String, Candidate> candidates(ClusterState state, Observed observed) {
         var candidates = new LinkedHashMap<String, Candidate>();
-        for (NodeEntry node : state.nodes()) { // by id: all plans look at them in the same order
+        for (NodeEntry node : state.nodes()) { // Nodes are ordered by id, so every plan visits them in the same order.
             TaskMeans means = state.taskMeans().get(node.id());
             if (means != null) {
                 candidates.put(

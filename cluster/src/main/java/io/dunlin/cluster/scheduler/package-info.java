@@ -1,4 +1,7 @@
-/** Which node runs which task of a service. Pure decisions: the same nodes, services and tasks give the same plan. */
+/**
+ * The scheduler, which assigns the tasks of services to nodes. It is a pure function: the same nodes, services and
+ * tasks yield the same plan.
+ */
 @NullMarked
 package io.dunlin.cluster.scheduler;
 

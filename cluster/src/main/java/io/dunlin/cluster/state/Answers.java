@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What was answered to requests that may come again. For one thread. */
+/** Caches the outcomes of requests, so that a retried request is applied only once. Not thread-safe. */
 final class Answers {
-    /** An asker with more requests under way has lost its way. */
+    /** The maximum number of unacknowledged requests per node. Only a misbehaving node exceeds it. */
     static final int MOST_OPEN = 1024;
 
     private final SortedMap<String, Asker> askers = new TreeMap<>();
@@ -19,7 +19,10 @@ final class Answers {
         final SortedMap<Long, Outcome> open = new TreeMap<>();
     }
 
-    /** What a request is answered without being applied: what it was answered before, or why it comes too late. */
+    /**
+     * Returns the outcome of a request that must not be applied: the cached outcome of a retry, or the refusal of a
+     * stale or excess request. Empty for a new request.
+     */
     Optional<Outcome> known(Request request) {
         Asker asker = askers.computeIfAbsent(request.asker(), _ -> new Asker());
         Outcome before = asker.open.get(request.number());
@@ -29,7 +32,7 @@ final class Answers {
         if (request.number() < asker.answeredBelow) {
             return Optional.of(Outcome.refused(
                     Reason.STALE,
-                    "request " + request.number() + " was answered before: the next one has to be "
+                    "request " + request.number() + " has already been answered: the next request number must be "
                             + asker.answeredBelow + " or greater"));
         }
         if (request.answeredBelow() > asker.answeredBelow) {
@@ -39,20 +42,20 @@ final class Answers {
         return asker.open.size() < MOST_OPEN
                 ? Optional.empty()
                 : Optional.of(Outcome.refused(
-                        Reason.NOT_ALLOWED, "node " + request.asker() + " has " + MOST_OPEN + " requests under way"));
+                        Reason.NOT_ALLOWED, "node " + request.asker() + " has " + MOST_OPEN + " requests in flight"));
     }
 
     void keep(Request request, Outcome outcome) {
         askers.computeIfAbsent(request.asker(), _ -> new Asker()).open.put(request.number(), outcome);
     }
 
-    /** Whether a request of this asker with at least this number has been applied. */
+    /** Returns whether a request of this node with at least this number has been applied. */
     boolean hasApplied(String node, long number) {
         Asker asker = askers.get(node);
         return asker != null && !asker.open.tailMap(number).isEmpty();
     }
 
-    /** The node is gone for good. */
+    /** Discards the outcomes of a node that has been removed. */
     void forget(String asker) {
         askers.remove(asker);
     }

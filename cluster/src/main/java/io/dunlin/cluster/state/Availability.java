@@ -1,10 +1,10 @@
 package io.dunlin.cluster.state;
 
-/** Whether a node gets tasks. Append only: the place is the number in stored states. */
+/** Whether the scheduler may assign tasks to a node. Constants may only be appended, because the ordinal is stored. */
 public enum Availability {
     ACTIVE,
-    /** Gets no new tasks, and keeps those that it has. */
+    /** The node keeps its tasks, but gets no new ones. */
     PAUSE,
-    /** Has no tasks. */
+    /** The node's tasks are moved elsewhere, and it gets no new ones. */
     DRAIN
 }

@@ -51,22 +51,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * All that the managers of a swarm agree on. {@link #apply} makes of one state and one request the next state, the same at every manager. For one thread.
+ * The replicated state machine of a swarm. {@link #apply} is deterministic, so all managers reach the same state from
+ * the same requests. Not thread-safe.
  */
 public final class ClusterState {
-    /** The highest {@linkplain #level() format level} that this program knows. */
+    /** The highest {@linkplain #level() format level} that this version supports. */
     public static final int NEWEST_LEVEL = 6;
 
-    /** The lowest level of a swarm that runs tasks. */
+    /** The lowest format level that supports tasks. */
     public static final int OF_TASKS = 4;
 
-    /** The lowest level of a swarm that keeps secrets. */
+    /** The lowest format level that supports secrets. */
     public static final int OF_SECRETS = 5;
 
-    /** The lowest level of a swarm that binds each node's id to its key. */
+    /** The lowest format level that binds each node's id to its key. */
     public static final int OF_NODE_KEYS = 6;
 
-    /** Stands before a node's name in that of the endpoint which its published ports lead through. */
+    /** The prefix of a node's ingress endpoint name, which is followed by the node's name. */
     static final String ENTRANCE = "ingress-";
 
     private String swarm = "";
@@ -90,7 +91,7 @@ public final class ClusterState {
         this.services = new Services(pools, networks);
     }
 
-    /** Before a swarm is begun. */
+    /** Returns the state before a swarm is initialized. */
     public static ClusterState empty() {
         return new ClusterState(
                 IpamState.of(IpamConfig.defaults(), UsageListener.NONE).orElseThrow());
@@ -98,13 +99,15 @@ public final class ClusterState {
 
     // ------------------------------------------------------------------ changes
 
-    /** Does what a request asks for, or nothing. One that was answered before is answered the same, and takes no effect again. */
+    /**
+     * Applies a request completely or not at all. A retried request gets its earlier outcome and has no further effect.
+     */
     public Outcome apply(Request request) {
         boolean isFirst = request.command() instanceof Found;
         if (swarm.isEmpty() != isFirst) {
             return Outcome.refused(
                     Reason.NOT_ALLOWED,
-                    isFirst ? "this swarm (" + swarm + ") has begun already" : "there is no swarm yet");
+                    isFirst ? "this swarm (" + swarm + ") is already initialized" : "the swarm is not initialized yet");
         }
         Optional<NodeEntry> asker = nodes.find(request.asker());
         if (!isFirst && asker.isEmpty()) {
@@ -130,7 +133,8 @@ public final class ClusterState {
     private Outcome apply(Command command) {
         if (command.leastLevel() > level) {
             return Outcome.refused(
-                    Reason.TOO_NEW, "that needs format level " + command.leastLevel() + ": this swarm is at " + level);
+                    Reason.TOO_NEW,
+                    "this change needs format level " + command.leastLevel() + ": the swarm is at level " + level);
         }
         return switch (command) {
             case Found found -> begin(found);
@@ -206,14 +210,16 @@ public final class ClusterState {
         };
     }
 
-    /** Whether an endpoint may enter a network that is not attachable. {@link WorkerRequests} is stricter. */
+    /**
+     * Returns whether an endpoint may attach to a network that is not attachable. {@link WorkerRequests} is stricter.
+     */
     private boolean isOfSwarm(Attach attach) {
         return runsTasks() && (attach.endpoint().startsWith(ENTRANCE) || isOfTask(attach));
     }
 
     /**
-     * Whether an endpoint belongs to a task of its node in that network. A program's endpoint ends with the beginning of
-     * its task's id. A container's cannot be told by its name.
+     * Returns whether an endpoint belongs to a task of its node in that network. The endpoint name of a program ends
+     * with the short id of its task; that of a container cannot be checked.
      */
     boolean isOfTask(Attach attach) {
         return tasks.on(attach.node()).stream()
@@ -238,7 +244,10 @@ public final class ClusterState {
         return outcome;
     }
 
-    /** The data path's keys travel by gossip, which the old root's holder could read until now: they rotate too. */
+    /**
+     * Completes a root CA rotation if it is ready. The data path keys rotate too, because they travel by gossip, which
+     * a holder of the old root CA could read until now.
+     */
     private void completeRotation() {
         if (!trust.next().isEmpty() && trust.complete(managerIds())) {
             keysDueMillis = nowMillis;
@@ -268,9 +277,10 @@ public final class ClusterState {
     }
 
     /**
-     * Has one manager go on alone, as the others are lost for good. They are workers from now on: what they had stays theirs.
+     * Makes one manager the only manager, because the others are permanently lost. They become workers and keep their
+     * endpoints.
      *
-     * @param manager its id
+     * @param manager the id of the remaining manager
      */
     public void takeOver(String manager) {
         nodes.takeOver(manager);
@@ -279,7 +289,8 @@ public final class ClusterState {
     }
 
     /**
-     * Has a new node go on alone with a state that was kept elsewhere. It takes the place of the node that had its name, with that one's endpoints.
+     * Makes a new node the only manager of a state that was restored from a backup. It replaces any node with the same
+     * name, and inherits that node's endpoints.
      *
      * @param manager the new node
      */
@@ -294,7 +305,7 @@ public final class ClusterState {
         return outcome;
     }
 
-    /** Whether a node's program could not read what managers of this swarm decide. */
+    /** Returns whether a node's version does not support the swarm's format level. */
     private boolean isTooOld(NodeEntry node) {
         return node.level() < level;
     }
@@ -302,7 +313,7 @@ public final class ClusterState {
     private Outcome tooOld(NodeEntry node) {
         return Outcome.refused(
                 Reason.TOO_NEW,
-                "node " + node.text() + " runs a version that cannot manage this swarm any more: upgrade it first");
+                "node " + node.text() + " runs a version that is too old to manage this swarm: upgrade it first");
     }
 
     private Outcome add(AddNode add) {
@@ -329,7 +340,7 @@ public final class ClusterState {
         trust.forget(node);
         answers.forget(node);
         tasks.forget(node);
-        keysDueMillis = nowMillis; // it knows those of today
+        keysDueMillis = nowMillis; // The removed node knows the current keys.
     }
 
     private Outcome remove(RemoveNetwork remove) {
@@ -348,35 +359,36 @@ public final class ClusterState {
 
     private Outcome raise(int higher) {
         String older = nodes.olderThan(higher);
-        if (!older.isEmpty()) { // what this program knows is no part of it: all managers have to decide the same
+        // The local version must not affect the outcome, because all managers must reach the same one.
+        if (!older.isEmpty()) {
             return Outcome.refused(
-                    Reason.TOO_NEW, "format level " + higher + " is not known to all managers: upgrade " + older);
+                    Reason.TOO_NEW, "format level " + higher + " is not supported by all managers: upgrade " + older);
         }
         level = Math.max(level, higher);
         return Outcome.DONE;
     }
 
-    // ------------------------------------------------------------------ what is so
+    // ------------------------------------------------------------------ queries
 
-    /** The swarm's id; empty before it is begun. */
+    /** Returns the swarm's id; empty before it is initialized. */
     public String swarm() {
         return swarm;
     }
 
     /**
-     * What requests and states may contain. It rises only once every manager's program knows it: else a manager of an earlier version could not apply what the others
-     * did, and would be lost.
+     * Returns the format level, which determines what requests and states may contain. It is raised only when every
+     * manager's version supports the new level, because an older manager could not apply the log.
      */
     public int level() {
         return level;
     }
 
-    /** When keys turn next, in milliseconds since 1970. */
+    /** Returns the time of the next data path key rotation, in milliseconds since the epoch. */
     public long keysDueMillis() {
         return keysDueMillis;
     }
 
-    /** The UDP port of nodes' data paths, unless they choose another one. */
+    /** Returns the default UDP port of the nodes' data path. */
     public int dataPathPort() {
         return dataPathPort;
     }
@@ -386,19 +398,19 @@ public final class ClusterState {
         return pools.config();
     }
 
-    /** How full the pools are. */
+    /** Returns the utilization of the address pools. */
     public List<Usage> usage() {
         return pools.usage();
     }
 
-    /** How full a network's subnets are. */
+    /** Returns the utilization of a network's subnets. */
     public List<Usage> usage(NetworkEntry network) {
         return network.subnets().stream()
                 .flatMap(plan -> pools.usage(plan.subnet()).stream())
                 .toList();
     }
 
-    /** All of them, by id. */
+    /** Returns all nodes, ordered by id. */
     public Collection<NodeEntry> nodes() {
         return nodes.all();
     }
@@ -408,47 +420,53 @@ public final class ClusterState {
         return nodes.find(id);
     }
 
-    /** Whether a node with this id was part of the swarm, and is not to be let in again. */
+    /** Returns whether a node with this id has been removed, and therefore must not be admitted again. */
     public boolean wasRemoved(String node) {
         return nodes.wasRemoved(node);
     }
 
-    /** How many nodes were removed so far. */
+    /** Returns the number of nodes removed so far. */
     public int removals() {
         return nodes.removals();
     }
 
-    /** Names of the nodes that were removed last, without those that others have now. */
+    /** Returns the names of the most recently removed nodes, except names that are in use again. */
     List<String> removed() {
         return nodes.removed();
     }
 
-    /** Root certificates that the swarm trusts, as PEM. */
+    /** Returns the trusted root CA certificates, in PEM format. */
     public List<String> roots() {
         return trust.roots();
     }
 
-    /** The key of a root that replaced another one, as only who has that one's key can read it; empty for the first. */
+    /**
+     * Returns the private key of a root CA, encrypted with the key of its predecessor; empty if the state does not hold
+     * it.
+     */
     public String sealedKey(String root) {
         return trust.sealedKey(root);
     }
 
-    /** Nodes that a rotation waits for: they have no certificate of the next root, or are managers without its key. */
+    /**
+     * Returns the nodes that a root CA rotation waits for: those without a certificate from the next root CA, and
+     * managers without its key.
+     */
     public List<String> uncertified() {
         return trust.awaited(managerIds());
     }
 
-    /** Whether a node has yet to use a certificate of the next root. */
+    /** Returns whether a node has yet to use a certificate from the next root CA. */
     public boolean needsCertificate(String node) {
         return trust.uncertified().contains(node);
     }
 
-    /** The certificate of the root CA that has been proposed or is being rotated to; empty if there is none. */
+    /** Returns the certificate of the root CA that has been proposed or is being rotated to; empty if there is none. */
     public String nextRoot() {
         return trust.next();
     }
 
-    /** The managers that have not confirmed the current step of a rotation. */
+    /** Returns the managers that have not confirmed the current step of a rotation. */
     public List<String> managersWithoutNextRoot() {
         return trust.next().isEmpty() ? List.of() : trust.withoutNext(managerIds());
     }
@@ -465,32 +483,32 @@ public final class ClusterState {
         return nodes.find(node).filter(entry -> entry.role() == Role.MANAGER).isPresent();
     }
 
-    /** Whether a request of this node with at least this number has been applied. */
+    /** Returns whether a request of this node with at least this number has been applied. */
     public boolean hasApplied(String node, long number) {
         return answers.hasApplied(node, number);
     }
 
-    /** For how long nodes' certificates hold. */
+    /** Returns the validity period of node certificates. */
     public Duration certificateLife() {
         return Duration.ofSeconds(trust.lifeSeconds());
     }
 
-    /** How often the tokens for nodes of this role were turned. */
+    /** Returns the number of times that the join token of a role has been rotated. */
     public int tokenTurns(Role role) {
         return trust.turns(role);
     }
 
-    /** All of them, by id. */
+    /** Returns all networks, ordered by id. */
     public Collection<NetworkEntry> networks() {
         return networks.all();
     }
 
-    /** Finds a network by its name, whatever the name's case, or by its id. */
+    /** Finds a network by its case-insensitive name, or by its id. */
     public Optional<NetworkEntry> network(String name) {
         return networks.named(name).or(() -> networks.find(name));
     }
 
-    /** The addresses that an endpoint has in a network, by their ids; none if it is not attached. */
+    /** Returns the addresses of an endpoint, given the ids of its network and node; empty if it is not attached. */
     public List<Address> addresses(String network, String node, String endpoint) {
         return networks.addresses(network, node, endpoint);
     }
@@ -502,12 +520,12 @@ public final class ClusterState {
         }
     }
 
-    /** All endpoints that have addresses in a network, by node and name. */
+    /** Returns all endpoints with addresses in a network, ordered by node and name. */
     public List<Attached> attached(String network) {
         return networks.attached(network);
     }
 
-    /** The nodes that have endpoints in a network, by their ids. */
+    /** Returns the ids of the nodes that have endpoints in a network. */
     public Set<String> nodesIn(String network) {
         return networks.nodesIn(network);
     }
@@ -516,7 +534,7 @@ public final class ClusterState {
         return networks.endpoints(network, node);
     }
 
-    /** All of them, by id. */
+    /** Returns all services, ordered by id. */
     public Collection<ServiceEntry> services() {
         return services.all();
     }
@@ -526,22 +544,24 @@ public final class ClusterState {
         return services.all().stream().filter(each -> each.id().equals(id)).findFirst();
     }
 
-    /** All of them, by id. */
+    /** Returns all tasks, ordered by id. */
     public Collection<TaskEntry> tasks() {
         return tasks.all();
     }
 
-    /** What nodes offer to tasks, by their ids. */
+    /** Returns the capacity that each node has reported, by node id. */
     public Map<String, TaskMeans> taskMeans() {
         return tasks.means();
     }
 
-    /** How many {@linkplain PlanTasks plans} there have been. */
+    /** Returns the number of {@linkplain PlanTasks plans} applied so far. */
     public int taskPlans() {
         return tasks.plans();
     }
 
-    /** Whether the swarm runs tasks: it began to with the first service that has some. */
+    /**
+     * Returns whether the swarm's format level supports tasks. The first service with tasks raises it to that level.
+     */
     public boolean runsTasks() {
         return level >= OF_TASKS;
     }
@@ -554,19 +574,22 @@ public final class ClusterState {
         return secrets;
     }
 
-    /** Tells whether something may have changed since somebody looked. It counts from when this manager's program started. */
+    /**
+     * Returns a counter that increases whenever the state may have changed. It is not replicated, and restarts when the
+     * state is loaded.
+     */
     public long changes() {
         return changes;
     }
 
-    /** The latest time that the managers agreed on, in milliseconds since 1970. */
+    /** Returns the latest timestamp of any applied request, in milliseconds since the epoch. */
     public long nowMillis() {
         return nowMillis;
     }
 
-    // ------------------------------------------------------------------ bytes
+    // ------------------------------------------------------------------ encoding
 
-    /** All of it. Equal states give equal bytes. */
+    /** Encodes the whole state. Equal states have equal encodings. */
     public byte[] toBytes() {
         var out = new ByteWriter()
                 .small(level)
@@ -590,15 +613,16 @@ public final class ClusterState {
     }
 
     /**
-     * Reads what {@link #toBytes} gave.
+     * Parses the output of {@link #toBytes}.
      *
-     * @throws MalformedBytes if these are no state, or one of a level that this program does not know
+     * @throws MalformedBytes if the bytes are malformed, or have a format level that this version does not support
      */
     public static ClusterState read(byte[] bytes) {
         var in = new ByteReader(bytes);
         int level = in.small();
         if (level < 1 || level > NEWEST_LEVEL) {
-            throw new MalformedBytes("a state of format level " + level + ": this program knows 1 to " + NEWEST_LEVEL);
+            throw new MalformedBytes(
+                    "unsupported state format level " + level + ": this version supports 1 to " + NEWEST_LEVEL);
         }
         String swarm = in.text();
         int dataPathPort = in.small();
@@ -628,7 +652,7 @@ public final class ClusterState {
         try {
             return IpamState.read(bytes, UsageListener.NONE);
         } catch (MalformedStateException e) {
-            throw new MalformedBytes("its pools: " + e.getMessage());
+            throw new MalformedBytes("invalid address pools: " + e.getMessage());
         }
     }
 }

@@ -5,23 +5,24 @@ import io.dunlin.ipam.IpamConfig;
 import java.util.List;
 import java.util.SortedMap;
 
-/** A change that managers are asked for. New identifiers come with it, so that all managers make the same. */
+/** A change to the cluster state. A command carries any new ids, so that all managers apply it identically. */
 public sealed interface Command {
     /**
-     * Begins a swarm. The first command of all, and refused after that.
+     * Initializes a swarm. This must be the first command, and is refused afterwards.
      *
-     * @param swarm its id
-     * @param manager the node that begins it
-     * @param root certificate that the nodes' own are signed with, as PEM
-     * @param pools where subnets come from
-     * @param dataPathPort the UDP port of nodes that choose none
+     * @param swarm the swarm's id
+     * @param manager the node that initializes the swarm
+     * @param root the root CA certificate, in PEM format
+     * @param pools the address pools from which networks get their subnets
+     * @param dataPathPort the default UDP port of the nodes' data path
      */
     record Found(String swarm, NodeEntry manager, String root, IpamConfig pools, int dataPathPort) implements Command {}
 
     /**
-     * A node joined, whose token was checked. If another node has its name, its own gets an ending.
+     * Adds a node whose join token has been verified. If its name is taken, a suffix is appended.
      *
-     * @param replaced the id of an entry that is down and whose place the node takes, with its endpoints' addresses; empty: none
+     * @param replaced the id of a node that is down and that the new node replaces, inheriting its endpoints'
+     *     addresses; empty for none
      */
     record AddNode(NodeEntry node, String replaced) implements Command {}
 
@@ -30,81 +31,84 @@ public sealed interface Command {
 
     record SetNode(String node, Availability availability, SortedMap<String, String> labels) implements Command {}
 
-    /** A node runs another version of the program. */
+    /** Records the highest format level that a node's version supports. */
     record SetLevel(String node, int level) implements Command {}
 
     /**
-     * Removes a node for good. Its addresses are free, its certificate is worth nothing any more, and keys are to turn at once.
+     * Removes a node permanently: its addresses are released, its certificate is no longer accepted, and the keys
+     * rotate at once.
      *
-     * @param isForced also a manager
+     * @param isForced whether to remove the node even if it is a manager
      */
     record RemoveNode(String node, boolean isForced) implements Command {}
 
-    /** Makes the tokens worthless that nodes of this role joined with so far. Nodes that joined stay. */
+    /** Rotates the join token of a role. Nodes that have already joined are not affected. */
     record TurnToken(Role role) implements Command {}
 
-    /** Trusts one more root certificate, as PEM. */
+    /** Adds a trusted root CA certificate, in PEM format. */
     record AddRoot(String root) implements Command {}
 
-    /** Trusts it no more. */
+    /** Removes a trusted root CA certificate. */
     record RemoveRoot(String root) implements Command {}
 
     /**
-     * Replaces the root: all nodes get certificates of the next one, and then nobody trusts the one before. Of level 2.
+     * Starts a root CA rotation as versions before format level 6 do: all nodes get certificates from the next root CA,
+     * and then the old one is no longer trusted. Requires format level 2.
      *
-     * @param root certificate, as PEM
-     * @param sealedKey its key, as only who has the key of the root in use can read it
+     * @param root the next root CA certificate, in PEM format
+     * @param sealedKey its private key, encrypted with the key of the active root CA
      */
     record ReplaceRoot(String root, String sealedKey) implements Command {}
 
     /**
-     * Announces the next root CA, so that managers fetch its private key from each other. Of level 6.
+     * Announces the next root CA, so that managers fetch its private key from each other. Requires format level 6.
      *
-     * @param root its certificate, as PEM
+     * @param root its certificate, in PEM format
      */
     record ProposeRoot(String root) implements Command {}
 
     /**
-     * A manager has stored the private key of the next root CA. Of level 6.
+     * Records that a manager has stored the private key of the next root CA. Requires format level 6.
      *
-     * @param isTrusted whether it has also applied the {@link RotateRoot}, and so trusts that root
+     * @param isTrusted whether the manager has also applied the {@link RotateRoot}, and so trusts that root CA
      */
     record HoldsRoot(String node, String root, boolean isTrusted) implements Command {}
 
     /**
-     * Starts the rotation to the proposed root CA. Unlike {@link ReplaceRoot}, it holds nothing that the old root's key
-     * opens. Of level 6.
+     * Starts the rotation to the proposed root CA. Unlike {@link ReplaceRoot}, it contains nothing that the old root
+     * CA's key can decrypt. Requires format level 6.
      *
      * @param replacedKey the id of the secrets' key that {@code secretsKey} was derived from; empty if there is none
      */
     record RotateRoot(String root, String replacedKey, SealSecretsKey secretsKey) implements Command {}
 
     /**
-     * Records a public key as a node's own, by its digest. Of level 6.
+     * Records the digest of a public key as belonging to a node. Requires format level 6.
      *
-     * @param shown the key that the node authenticated with
+     * @param shown the digest of the key that the node authenticated with
      */
     record BindKey(String node, String shown, String key) implements Command {}
 
-    /** A node got a certificate of the next root. Of level 2. */
+    /** Records that a node uses a certificate from the next root CA. Requires format level 2. */
     record Certified(String node) implements Command {}
 
-    /** How long the certificates hold that nodes get from now on. Of level 2. */
+    /** Sets the validity period of new node certificates. Requires format level 2. */
     record SetCertificateLife(long seconds) implements Command {}
 
     record CreateNetwork(NetworkEntry network) implements Command {}
 
     /**
-     * Removes a network that nobody uses.
+     * Removes an unused network.
      *
-     * @param isForced also where endpoints are attached; services have to go first all the same
+     * @param isForced whether to remove it even if endpoints are attached; its services must be removed first in either
+     *     case
      */
     record RemoveNetwork(String network, boolean isForced) implements Command {}
 
     /**
-     * Grants addresses to an endpoint: the same as before, if it has some.
+     * Allocates addresses to an endpoint. An endpoint that already has addresses keeps them unless it requests others.
      *
-     * @param wanted none: one of each subnet
+     * @param wanted the requested addresses; if empty, one address is allocated in each subnet
      */
     record Attach(String network, String node, String endpoint, List<Address> wanted) implements Command {
         public Attach {
@@ -114,10 +118,13 @@ public sealed interface Command {
 
     record Detach(String network, String node, String endpoint) implements Command {}
 
-    /** Makes a service. Of level 3 if it publishes ports. */
+    /** Creates a service. Requires format level 3 if it publishes ports. */
     record CreateService(ServiceEntry service) implements Command {}
 
-    /** The same service with other ports and settings. It keeps its network, its name and its virtual IPs. Of level 3. */
+    /**
+     * Replaces the ports and settings of a service, which keeps its network, name and virtual IPs. Requires format
+     * level 3.
+     */
     record UpdateService(String service, List<PublishedPort> ports, SortedMap<String, String> settings)
             implements Command {
         public UpdateService {
@@ -127,17 +134,21 @@ public sealed interface Command {
 
     record RemoveService(String service) implements Command {}
 
-    /** When keys turn next, in milliseconds since 1970. It outlives every change of leader. */
+    /**
+     * Sets the time of the next data path key rotation, in milliseconds since the epoch, so that it survives leader
+     * changes.
+     */
     record ScheduleKeys(long dueMillis) implements Command {}
 
-    /** A node says what it offers to tasks. Of level 4. */
+    /** Records a node's capacity for tasks. Requires format level 4. */
     record OfferTasks(String node, TaskMeans means) implements Command {}
 
     /**
-     * Gives nodes further tasks, and has others end. Of level 4.
+     * Assigns new tasks to nodes, and marks others for shutdown. Requires format level 4.
      *
-     * @param after the number of plans before this one: it was made without knowing of later ones
-     * @param ended ids of tasks that are wanted no more
+     * @param after the number of plans that had been applied when this one was computed; it is refused if that has
+     *     changed
+     * @param ended the ids of the tasks to shut down
      */
     record PlanTasks(int after, List<TaskEntry> begun, List<String> ended) implements Command {
         public PlanTasks {
@@ -146,7 +157,7 @@ public sealed interface Command {
         }
     }
 
-    /** A node says what has become of its tasks. Of level 4. */
+    /** Records the status that a node reports for its tasks. Requires format level 4. */
     record ReportTasks(String node, List<TaskReport> reports) implements Command {
         public ReportTasks {
             reports = List.copyOf(reports);
@@ -154,23 +165,24 @@ public sealed interface Command {
     }
 
     /**
-     * Keeps the key of the swarm's secrets. Of level 5.
+     * Stores the key of the swarm's secrets. Requires format level 5.
      *
-     * @param id tells this key from one that another manager made at the same time
-     * @param byRoot the key, sealed by each root that the swarm trusts or is about to, by the roots' certificates
+     * @param id distinguishes this key from one that another manager created concurrently
+     * @param byRoot the key, encrypted for each root CA that the swarm trusts or is about to trust, by root CA
+     *     certificate
      */
     record SealSecretsKey(String id, SortedMap<String, String> byRoot) implements Command {}
 
-    /** Keeps a secret. Of level 5. */
+    /** Stores a secret. Requires format level 5. */
     record CreateSecret(SecretEntry secret) implements Command {}
 
-    /** Removes a secret that no service uses. Of level 5. */
+    /** Removes a secret that no service uses. Requires format level 5. */
     record RemoveSecret(String name) implements Command {}
 
-    /** Has the swarm use what only newer programs know. */
+    /** Raises the swarm's format level, which enables the features of newer versions. */
     record RaiseLevel(int level) implements Command {}
 
-    /** The lowest {@linkplain ClusterState#level() format level} of a swarm that may have this command in its log. */
+    /** Returns the lowest {@linkplain ClusterState#level() format level} at which this command may enter the log. */
     default int leastLevel() {
         return switch (this) {
             case ReplaceRoot _, Certified _, SetCertificateLife _ -> 2;

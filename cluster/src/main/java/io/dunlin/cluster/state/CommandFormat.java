@@ -35,7 +35,10 @@ import io.dunlin.cluster.state.Command.SetRole;
 import io.dunlin.cluster.state.Command.TurnToken;
 import io.dunlin.cluster.state.Command.UpdateService;
 
-/** Commands as bytes: a number for the kind, and its components in their order. Append only. */
+/**
+ * Encodes and decodes commands: a type number, followed by the record's components in order. Type numbers may only be
+ * appended.
+ */
 final class CommandFormat {
     private CommandFormat() {}
 
@@ -131,7 +134,7 @@ final class CommandFormat {
             case 29 -> new HoldsRoot(in.text(), in.text(), in.flag());
             case 30 -> new RotateRoot(in.text(), in.text(), new SealSecretsKey(in.text(), in.texts()));
             case 31 -> new BindKey(in.text(), in.text(), in.text());
-            default -> throw new MalformedBytes("no command has the number " + kind);
+            default -> throw new MalformedBytes("unknown command type " + kind);
         };
     }
 }

@@ -7,9 +7,9 @@ import io.dunlin.ipam.Requester;
 import java.util.List;
 
 /**
- * Addresses of a network that an endpoint or a service has.
+ * The addresses that are allocated to an endpoint or a service in one network.
  *
- * @param requester under which the pools have them: it stays when the endpoint's node is replaced
+ * @param requester the owner of the addresses in the pools, which is kept when the endpoint's node is replaced
  */
 record Grant(Requester requester, List<Address> addresses) {
     Grant {
@@ -26,9 +26,9 @@ record Grant(Requester requester, List<Address> addresses) {
     }
 
     /**
-     * An endpoint of a node, which may have addresses.
+     * Identifies an endpoint by its node and its name.
      *
-     * @param node its id
+     * @param node the node's id
      */
     record Holder(String node, String endpoint) implements Comparable<Holder> {
         @Override

@@ -9,15 +9,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An overlay network, as it is asked for and as it is: what was left open is filled in when it is made.
+ * An overlay network in the cluster state, or the request for one. Unspecified values are allocated when the network is
+ * created.
  *
- * @param id of this network alone
- * @param name without regard to case no other network has it
- * @param vni 0 if the pools are to choose it
- * @param subnets none if the pools are to choose one of each family that they have
- * @param isAttachable whether people may attach endpoints to it; else it is for the swarm's own tasks
- * @param isIngress whether it is the one that carries the traffic of published ports
- * @param mtu of the underlay; 0: each node's own
+ * @param id the network's unique id
+ * @param name the network's name, which is unique ignoring case
+ * @param vni the VXLAN network identifier; 0 to allocate one
+ * @param subnets the subnets; if empty, one is allocated for each address family in the pools
+ * @param isAttachable whether users may attach endpoints; otherwise only the swarm's tasks can
+ * @param isIngress whether this is the ingress network, which carries the traffic of published ports
+ * @param mtu the underlay MTU; 0 to use each node's own
  */
 public record NetworkEntry(
         String id,
@@ -35,7 +36,7 @@ public record NetworkEntry(
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    /** A network of which the pools choose everything, and that anybody's endpoints may be in. */
+    /** Returns an attachable network whose VNI and subnets are allocated from the pools. */
     public static NetworkEntry of(String id, String name) {
         return new NetworkEntry(id, name, 0, List.of(), false, false, true, false, 0, new TreeMap<>());
     }
@@ -44,7 +45,7 @@ public record NetworkEntry(
         return new NetworkEntry(id, name, vni, subnets, isEncrypted, isInternal, false, true, mtu, labels);
     }
 
-    /** With a VNI and subnets. */
+    /** Returns a copy with the given VNI and subnets. */
     public NetworkEntry numbers(int otherVni, List<AddressPlan> otherSubnets) {
         return new NetworkEntry(
                 id, name, otherVni, otherSubnets, isEncrypted, isInternal, isAttachable, isIngress, mtu, labels);
@@ -69,7 +70,7 @@ public record NetworkEntry(
                 .texts(labels);
     }
 
-    /** Reads what {@link #toBytes} gave. */
+    /** Parses the output of {@link #toBytes}. */
     public static NetworkEntry read(ByteReader in) {
         return new NetworkEntry(
                 in.text(),

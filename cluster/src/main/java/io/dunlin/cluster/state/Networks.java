@@ -27,7 +27,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Networks, and who has which of their addresses. For one thread. */
+/** The networks of the cluster state, and the addresses allocated in them. Not thread-safe. */
 final class Networks {
     private static final int MIN_SKIP_PERCENT = 50;
     private static final int SKIP_SPREAD_PERCENT = 25;
@@ -49,7 +49,7 @@ final class Networks {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** Finds a network by its name, whatever the name's case. */
+    /** Finds a network by its case-insensitive name. */
     Optional<NetworkEntry> named(String name) {
         return Optional.ofNullable(idsByName.get(folded(name))).flatMap(this::find);
     }
@@ -93,7 +93,11 @@ final class Networks {
         return Outcome.DONE;
     }
 
-    /** @param isForced also where endpoints have addresses */
+    /**
+     * Removes a network and releases its addresses, subnets and VNI.
+     *
+     * @param isForced whether to remove it even if endpoints are attached
+     */
     Outcome remove(String id, boolean isForced, long nowMillis) {
         NetworkEntry network = byId.get(id);
         if (network == null) {
@@ -119,13 +123,13 @@ final class Networks {
 
     // ------------------------------------------------------------------ addresses
 
-    /** The addresses that an endpoint has; none if it is not attached. */
+    /** Returns the addresses of an endpoint; empty if it is not attached. */
     List<Address> addresses(String network, String node, String endpoint) {
         Grant grant = grants.getOrDefault(network, Collections.emptySortedMap()).get(new Holder(node, endpoint));
         return grant == null ? List.of() : grant.addresses();
     }
 
-    /** The nodes that have endpoints in a network. */
+    /** Returns the ids of the nodes that have endpoints in a network. */
     Set<String> nodesIn(String network) {
         return grants.getOrDefault(network, Collections.emptySortedMap()).keySet().stream()
                 .map(Holder::node)
@@ -141,7 +145,7 @@ final class Networks {
                 .toList();
     }
 
-    /** A node's endpoints in a network, by name. */
+    /** Returns a node's endpoints in a network, ordered by name. */
     List<NodeView.Endpoint> endpoints(String network, String node) {
         return grants.getOrDefault(network, Collections.emptySortedMap()).entrySet().stream()
                 .filter(each -> each.getKey().node().equals(node))
@@ -159,7 +163,7 @@ final class Networks {
             return Outcome.refused(
                     Reason.NOT_ALLOWED,
                     "network " + network.name()
-                            + " is not attachable: only the swarm's own tasks are in it (\"network create --attachable\" makes others)");
+                            + " is not attachable: only the swarm's tasks can use it (create an attachable one with \"network create --attachable\")");
         }
         Optional<Outcome> stranger = stranger(network, command.wanted());
         if (stranger.isPresent()) {
@@ -172,7 +176,7 @@ final class Networks {
             return Outcome.DONE;
         }
         if (before != null) {
-            giveBack(network, before, nowMillis); // the pools have one address of each subnet for a requester
+            giveBack(network, before, nowMillis); // The pools allow a requester only one address per subnet.
         }
         var requester = before != null ? before.requester() : new Requester(holder.node() + "/" + holder.endpoint());
         var taking = new Taking(pools, nowMillis);
@@ -184,7 +188,7 @@ final class Networks {
                         network,
                         requester,
                         before.addresses(),
-                        new Taking(pools, nowMillis)); // from quarantine, as its last holder
+                        new Taking(pools, nowMillis)); // The last holder can reclaim its addresses from quarantine.
             }
             return refused("endpoint " + command.endpoint(), taking.refusal().get());
         }
@@ -192,7 +196,7 @@ final class Networks {
         return Outcome.DONE;
     }
 
-    /** Takes addresses of a network: those that are wanted, or one of each subnet. */
+    /** Allocates the requested addresses in a network, or one address in each subnet if none are requested. */
     List<Address> take(NetworkEntry network, Requester requester, List<Address> wanted, Taking taking) {
         var addresses = new ArrayList<Address>();
         for (AddressPlan plan : network.subnets()) {
@@ -208,14 +212,15 @@ final class Networks {
         return addresses;
     }
 
-    /** Why not all of these addresses can be had: one is in no subnet of the network. */
+    /** Returns a refusal if a requested address lies outside the network's subnets. */
     static Optional<Outcome> stranger(NetworkEntry network, List<Address> wanted) {
         return wanted.stream()
                 .filter(address -> subnetOf(network, address).isEmpty())
                 .findFirst()
                 .map(address -> Outcome.refused(
                         Reason.INVALID,
-                        address + " is in no subnet of network " + network.name() + ", which has " + subnets(network)));
+                        address + " is not in any subnet of network " + network.name() + ", which has "
+                                + subnets(network)));
     }
 
     private static List<Subnet> subnets(NetworkEntry network) {
@@ -244,10 +249,10 @@ final class Networks {
         if (network != null && grant != null) {
             giveBack(network, grant, nowMillis);
         }
-        return Outcome.DONE; // it has none, which is what was asked for
+        return Outcome.DONE; // Detaching an endpoint that is not attached succeeds too.
     }
 
-    /** A node is gone for good: its endpoints' addresses are free, or another node's that takes its place. */
+    /** Releases the addresses of a removed node's endpoints, or transfers them to the node that replaces it. */
     void handOver(String node, Optional<String> successor, long nowMillis) {
         grants.forEach((id, granted) -> List.copyOf(granted.keySet()).forEach(holder -> {
             if (!holder.node().equals(node)) {
@@ -281,7 +286,11 @@ final class Networks {
         return Outcome.refused(Reason.NOT_FOUND, "network " + id + " not found");
     }
 
-    /** @param who what could not get something */
+    /**
+     * Converts a refusal of the address pools to an outcome.
+     *
+     * @param who the object whose allocation failed, which starts the message
+     */
     static Outcome refused(String who, Refusal why) {
         Reason reason = switch (why) {
             case Refusal.Exhausted _ -> Reason.EXHAUSTED;
@@ -292,7 +301,7 @@ final class Networks {
         return Outcome.refused(reason, who + ": " + why.message());
     }
 
-    // ------------------------------------------------------------------ bytes
+    // ------------------------------------------------------------------ encoding
 
     void write(ByteWriter out) {
         out.all(byId.values(), (each, network) -> network.write(each));

@@ -7,13 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A node of the swarm. Where it is reached is no part of this: nodes move, and gossip tells where to.
+ * A node in the cluster state. Its address is not included, because addresses change and gossip distributes them.
  *
- * @param id of this node alone, also after it was removed
- * @param name of this node alone, as long as it is there
- * @param seat of a manager: another one each time that a node becomes one; 0: it is a worker
- * @param level the highest {@linkplain ClusterState#level() format level} that its program knows
- * @param sinceMillis when it joined, in milliseconds since 1970
+ * @param id the node's id, which is never reused
+ * @param name the node's name, which is unique among the current nodes
+ * @param seat a manager's Raft ID, which is new for every promotion; 0 for a worker
+ * @param level the highest {@linkplain ClusterState#level() format level} that the node's version supports
+ * @param sinceMillis when the node joined, in milliseconds since the epoch
  */
 public record NodeEntry(
         String id,
@@ -24,14 +24,14 @@ public record NodeEntry(
         int level,
         SortedMap<String, String> labels,
         long sinceMillis) {
-    /** As long as one label of a DNS name may be (RFC 1035 section 2.3.4). */
+    /** The maximum length of a node name, which is that of a DNS label (RFC 1035 section 2.3.4). */
     public static final int MOST_OF_NAME = 63;
 
     public NodeEntry {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    /** An active node without labels. */
+    /** Returns an active node without labels. */
     public static NodeEntry of(String id, String name, Role role, int level, long sinceMillis) {
         return new NodeEntry(id, name, role, 0, Availability.ACTIVE, level, new TreeMap<>(), sinceMillis);
     }
@@ -56,7 +56,7 @@ public record NodeEntry(
         return new NodeEntry(id, name, role, seat, other, level, otherLabels, sinceMillis);
     }
 
-    /** For people: the name, and the id, which commands take as well. */
+    /** Returns the name and the id, for use in messages. */
     String text() {
         return "\"" + name + "\" (" + id + ")";
     }

@@ -18,7 +18,10 @@ import java.util.TreeMap;
 public final class NodeKeys {
     public static final NodeKeys NONE = new NodeKeys(false, new TreeMap<>());
 
-    /** The keys of a node's worker and manager, and those of renewals whose response may have been lost. */
+    /**
+     * The maximum number of keys per node: those of its worker and its manager, and those of renewals whose response
+     * may have been lost.
+     */
     private static final int MAX_PER_NODE = 4;
 
     private final boolean isEnforced;
@@ -29,12 +32,14 @@ public final class NodeKeys {
         this.byNode = byNode;
     }
 
-    /** Whether managers refuse other keys. They do from the first root CA rotation at format level 6 on. */
+    /**
+     * Returns whether managers refuse unknown keys, which they do from the first root CA rotation at format level 6 on.
+     */
     public boolean isEnforced() {
         return isEnforced;
     }
 
-    /** Whether the key is known to be the node's own. */
+    /** Returns whether the key is known to belong to the node. */
     public boolean owns(String node, String key) {
         return node.equals(key) || isRecorded(node, key);
     }
@@ -43,14 +48,14 @@ public final class NodeKeys {
         return byNode.getOrDefault(node, List.of()).contains(key);
     }
 
-    /** Whether the node may use this key. A node that runs an earlier version is trusted on first use. */
+    /** Returns whether the node may use this key. A node that runs an earlier version is trusted on first use. */
     public boolean accepts(NodeEntry node, String key) {
         return !isEnforced
                 || owns(node.id(), key)
                 || node.level() < ClusterState.OF_NODE_KEYS && !byNode.containsKey(node.id());
     }
 
-    /** The number of recorded keys. */
+    /** Returns the number of recorded keys. */
     public int size() {
         return byNode.values().stream().mapToInt(List::size).sum();
     }

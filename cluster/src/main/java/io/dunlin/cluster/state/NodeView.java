@@ -9,20 +9,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node has to know of its swarm, and no more: it carries traffic with that, also without any manager.
+ * The subset of the cluster state that one node needs. It suffices to carry traffic even without a manager.
  *
- * @param name the node's own
- * @param dataPathPort the UDP port of nodes' data paths, unless they choose another one
- * @param seat of a manager; 0: it is a worker
- * @param managers their ids
- * @param roots certificates that the swarm trusts, as PEM
- * @param removals how many nodes were removed so far
- * @param removed names of the last ones, who are to get no keys
- * @param keysDueMillis when keys turn next, in milliseconds since 1970
- * @param networks those that it has endpoints in, and those with a service that all nodes publish
- * @param endpoints its own
- * @param services those of its networks
- * @param tasks what it is to run; empty: the swarm runs no tasks, or the node's program knows none
+ * @param name the node's name
+ * @param dataPathPort the default UDP port of the nodes' data path
+ * @param seat the node's Raft ID if it is a manager; 0 for a worker
+ * @param managers the node ids of the managers
+ * @param roots the trusted root CA certificates, in PEM format
+ * @param removals the number of nodes removed so far
+ * @param removed the names of the most recently removed nodes, which must not receive keys
+ * @param keysDueMillis the time of the next data path key rotation, in milliseconds since the epoch
+ * @param networks the networks in which the node has endpoints or tasks, and those with a service published on the
+ *     ingress routing mesh
+ * @param endpoints the node's endpoints
+ * @param services the services of those networks
+ * @param tasks the tasks assigned to the node; empty if the swarm or the node's version does not support tasks
  */
 public record NodeView(
         String swarm,
@@ -49,13 +50,13 @@ public record NodeView(
     }
 
     /**
-     * A task of the node.
+     * A task that is assigned to the node.
      *
-     * @param service its id
-     * @param slot as of {@link TaskEntry}
-     * @param run what it runs
-     * @param isWanted whether it is to run, or to end
-     * @param isComplete whether it has run, and that was all
+     * @param service the id of the task's service
+     * @param slot the slot number, as in {@link TaskEntry}
+     * @param run the encoded task specification
+     * @param isWanted whether the task's desired state is running, as opposed to shut down
+     * @param isComplete whether the task has completed and must not be restarted
      */
     public record Task(String id, String service, int slot, String run, boolean isWanted, boolean isComplete) {
         static Task of(TaskEntry task) {
@@ -83,9 +84,9 @@ public record NodeView(
     }
 
     /**
-     * An endpoint of the node, with the addresses that it was granted.
+     * An endpoint of the node, with its allocated addresses.
      *
-     * @param network its id
+     * @param network the network's id
      */
     public record Endpoint(String network, String name, List<Address> addresses) {
         public Endpoint {
@@ -101,7 +102,7 @@ public record NodeView(
         }
     }
 
-    /** All of it. Equal views give equal bytes. */
+    /** Encodes the view. Equal views have equal encodings. */
     public byte[] toBytes() {
         var bytes = new ByteWriter()
                 .text(swarm)
@@ -116,23 +117,23 @@ public record NodeView(
                 .all(networks, (out, network) -> network.write(out))
                 .all(endpoints, Endpoint::write)
                 .all(services, (out, service) -> service.write(out));
-        tasks.ifPresent(all -> bytes.all(all, Task::write)); // programs that know none expect the end here
+        tasks.ifPresent(all -> bytes.all(all, Task::write)); // Versions without tasks expect the encoding to end here.
         return bytes.toBytes();
     }
 
-    /** Tells views apart in 32 bytes. */
+    /** Returns the SHA-256 digest of the encoded view. */
     public byte[] digest() {
         try {
             return MessageDigest.getInstance("SHA-256").digest(toBytes());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has it", e);
+            throw new IllegalStateException("the JDK does not provide SHA-256", e);
         }
     }
 
     /**
-     * Reads what {@link #toBytes} gave.
+     * Parses the output of {@link #toBytes}.
      *
-     * @throws io.dunlin.cluster.bytes.MalformedBytes if these are no view, or one of a later version
+     * @throws io.dunlin.cluster.bytes.MalformedBytes if the bytes are malformed, or were written by a later version
      */
     public static NodeView read(byte[] bytes) {
         var in = new ByteReader(bytes);

@@ -18,20 +18,25 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The swarm's nodes, and the ids of those that it removed. For one thread. */
+/** The nodes of the cluster state, and the ids of the removed ones. Not thread-safe. */
 final class Nodes {
-    /** The number of characters of a node's id that its name gets as an ending, where another node has the same name. */
+    /** The number of characters of a node's id that are appended to its name if another node has the same name. */
     private static final int ENDING = 6;
 
-    /** The number of removed nodes that others are told of. Earlier ones have no key that is still in use. */
+    /**
+     * The number of removed nodes that are announced to the others. Nodes removed earlier hold no key that is still in
+     * use.
+     */
     private static final int MOST_TOLD = 32;
 
     private final SortedMap<String, NodeEntry> byId = new TreeMap<>();
 
-    /** Names by id, in the order in which the nodes were removed. No certificate with one of these ids is taken any more. */
+    /**
+     * The names of the removed nodes by id, in order of removal. Certificates with these ids are no longer accepted.
+     */
     private final Map<String, String> removed = new LinkedHashMap<>();
 
-    /** How many there have been. */
+    /** The highest Raft ID assigned so far. */
     private int seats;
 
     Collection<NodeEntry> all() {
@@ -46,12 +51,12 @@ final class Nodes {
         return removed.containsKey(id);
     }
 
-    /** How many were removed so far. */
+    /** Returns the number of nodes removed so far. */
     int removals() {
         return removed.size();
     }
 
-    /** Names of those that were removed last, without those that others have now. */
+    /** Returns the names of the most recently removed nodes, except names that are in use again. */
     List<String> removed() {
         Set<String> used = byId.values().stream().map(NodeEntry::name).collect(Collectors.toSet());
         return removed.values().stream()
@@ -65,7 +70,7 @@ final class Nodes {
         byId.put(node.id(), node);
     }
 
-    /** Puts in a node that joined, with a seat if it is a manager. */
+    /** Inserts a node, and assigns it a new Raft ID if it is a manager. */
     void seat(NodeEntry node) {
         put(node.role() == Role.MANAGER ? node.manager(++seats) : node.worker());
     }
@@ -79,7 +84,7 @@ final class Nodes {
         });
     }
 
-    /** The other managers are lost for good: they are workers, and this one has a new seat. */
+    /** Demotes all other managers, which are permanently lost, and assigns this one a new Raft ID. */
     void takeOver(String id) {
         for (NodeEntry node : List.copyOf(byId.values())) {
             if (node.id().equals(id)) {
@@ -96,14 +101,15 @@ final class Nodes {
             return Outcome.refused(
                     Reason.NOT_ALLOWED,
                     "node " + node.id()
-                            + " was removed from this swarm: it joins again with a new id, after \"swarm leave\"");
+                            + " was removed from this swarm: run \"swarm leave\" on it, and join again with a new id");
         }
         if (byId.containsKey(node.id())) {
-            return Outcome.refused(Reason.EXISTS, "node " + node.id() + " is part of this swarm already");
+            return Outcome.refused(Reason.EXISTS, "node " + node.id() + " is already a member of this swarm");
         }
         NodeEntry replaced = byId.get(command.replaced());
         if (replaced == null && !command.replaced().isEmpty()) {
-            return Outcome.refused(Reason.NOT_FOUND, "there is no node " + command.replaced() + " to be replaced");
+            return Outcome.refused(
+                    Reason.NOT_FOUND, "cannot replace node " + command.replaced() + ": it does not exist");
         }
         if (replaced != null) {
             if (isLastManager(replaced) && node.role() != Role.MANAGER) {
@@ -115,7 +121,7 @@ final class Nodes {
         return Outcome.DONE;
     }
 
-    /** Nodes tell each other apart by name in gossip, and people in commands. */
+    /** Returns a unique name for a node, because gossip and commands identify nodes by name. */
     private String unique(NodeEntry node) {
         boolean isTaken = byId.values().stream().anyMatch(other -> other.name().equalsIgnoreCase(node.name()));
         int room = NodeEntry.MOST_OF_NAME - ENDING - 1;
@@ -160,7 +166,7 @@ final class Nodes {
         removed.put(id, gone == null ? "" : gone.name());
     }
 
-    /** Names the managers whose programs do not know a format level; empty: all know it. */
+    /** Lists the managers whose versions do not support a format level; empty if all do. */
     String olderThan(int level) {
         return byId.values().stream()
                 .filter(node -> node.role() == Role.MANAGER && node.level() < level)

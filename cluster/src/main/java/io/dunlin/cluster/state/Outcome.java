@@ -3,35 +3,38 @@ package io.dunlin.cluster.state;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 
-/** What came of a request. What was made or granted stands in the {@link ClusterState} then. */
+/**
+ * The result of a request. Objects that it created and addresses that it allocated are read from the
+ * {@link ClusterState}.
+ */
 public sealed interface Outcome {
-    /** It is so, and perhaps was before. */
+    /** The request succeeded, or was already satisfied. */
     record Done() implements Outcome {}
 
     /**
-     * It is not so, and nothing changed.
+     * The request was refused, and the state is unchanged.
      *
-     * @param text why, with both values, for people
+     * @param text the human-readable reason
      */
     record Refused(Reason reason, String text) implements Outcome {}
 
-    /** For programs. Append only: the place is the number in stored states. */
+    /** The machine-readable reason for a refusal. Constants may only be appended, because the ordinal is stored. */
     enum Reason {
-        /** What it is about is not there. */
+        /** The object does not exist. */
         NOT_FOUND,
-        /** There is another one of this name or number. */
+        /** Another object has the same name or number. */
         EXISTS,
-        /** Something else needs it. */
+        /** Another object depends on the object. */
         IN_USE,
-        /** It could never be. */
+        /** The request is invalid in any state. */
         INVALID,
-        /** The pools have no more. */
+        /** A pool or a limit is exhausted. */
         EXHAUSTED,
-        /** It would do harm, such as removing the last manager. */
+        /** The request is not permitted or would cause harm, such as removing the last manager. */
         NOT_ALLOWED,
-        /** The asker has moved on since it asked. */
+        /** The request has been superseded, or was based on outdated state. */
         STALE,
-        /** Some manager's program does not know it yet. */
+        /** The request needs a format level that some manager does not support yet. */
         TOO_NEW
     }
 

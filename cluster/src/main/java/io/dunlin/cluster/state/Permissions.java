@@ -4,7 +4,9 @@ package io.dunlin.cluster.state;
 final class Permissions {
     private Permissions() {}
 
-    /** Whether a node may have this changed: a worker what is its own, a manager everything. */
+    /**
+     * Returns whether a node may commit a command. A manager may change anything, and a worker only its own objects.
+     */
     static boolean allow(NodeEntry node, Command command) {
         return node.role() == Role.MANAGER || isOwn(node.id(), command);
     }
@@ -24,6 +26,6 @@ final class Permissions {
     static Outcome notAManager() {
         return Outcome.refused(
                 Outcome.Reason.NOT_ALLOWED,
-                "this node is not a swarm manager: workers can change what is their own, and nothing else");
+                "this node is not a swarm manager: a worker can change only its own endpoints, tasks and membership");
     }
 }

@@ -10,7 +10,7 @@ import io.dunlin.ipam.Policy;
 import io.dunlin.ipam.Subnet;
 import java.time.Duration;
 
-/** What pools and subnets look like in stored states. */
+/** Encodes and decodes address plans and address pools. */
 final class Plans {
     private Plans() {}
 

@@ -5,16 +5,17 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.ipam.NumberSpace;
 
 /**
- * A port that leads to a service from outside the overlay.
+ * A port that exposes a service outside the overlay.
  *
- * @param published on the hosts; 0: the managers are to choose it, or each host where it is {@code isOnHost}
- * @param target of the service's backends
- * @param isOnHost whether only nodes with a backend have it, for that backend alone; else all nodes have it, for all backends
+ * @param published the port on the hosts; 0 lets the managers choose it, or each host in host mode
+ * @param target the port of the service's backends
+ * @param isOnHost whether the port is in host mode, where only nodes with a backend open it, for that backend;
+ *     otherwise all nodes open it as part of the ingress routing mesh
  */
 public record PublishedPort(Protocol protocol, int published, int target, boolean isOnHost) {
     private static final int MAX = 65_535;
 
-    /** Append only: the place is the number in stored states. */
+    /** The transport protocol. Constants may only be appended, because the ordinal is stored. */
     public enum Protocol {
         TCP(NumberSpace.TCP_PORT),
         UDP(NumberSpace.UDP_PORT),
@@ -33,10 +34,10 @@ public record PublishedPort(Protocol protocol, int published, int target, boolea
 
     public PublishedPort {
         if (published < 0 || published > MAX) {
-            throw new IllegalArgumentException("published port " + published + ": allowed are 1 to " + MAX);
+            throw new IllegalArgumentException("invalid published port " + published + ": expected 1 to " + MAX);
         }
         if (target < 1 || target > MAX) {
-            throw new IllegalArgumentException("target port " + target + ": allowed are 1 to " + MAX);
+            throw new IllegalArgumentException("invalid target port " + target + ": expected 1 to " + MAX);
         }
     }
 

@@ -11,13 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Chooses the ports of a service among those that others publish. A port that is given back is free at once: unlike an address it leads nobody astray who still has it.
+ * Checks a service's published ports for conflicts, and assigns the unspecified numbers. Unlike an address, a released
+ * port can be reused at once, without quarantine.
  */
 final class PublishedPorts {
-    /** One service publishes no more, as each port is a socket on every node. */
+    /** The maximum number of published ports per service, because each port is a socket on every node. */
     private static final int MOST = 1000;
 
-    /** A port of all nodes. */
+    /** A protocol and a published port number. */
     private record Port(PublishedPort.Protocol protocol, int number) {
         static Port of(PublishedPort port) {
             return new Port(port.protocol(), port.published());
@@ -34,10 +35,10 @@ final class PublishedPorts {
                 .forEach(other -> other.ports().forEach(port -> others.put(Port.of(port), other)));
     }
 
-    /** Why the service cannot have what it asks for; empty: it can. */
+    /** Returns why the service cannot have the requested ports; empty if it can. */
     Optional<Outcome> conflict() {
         if (asked.ports().size() > MOST) {
-            return refused(Reason.INVALID, "publishes " + asked.ports().size() + " ports: allowed are " + MOST);
+            return refused(Reason.INVALID, "publishes " + asked.ports().size() + " ports: the maximum is " + MOST);
         }
         var seen = new HashSet<Port>();
         for (PublishedPort port : asked.ports()) {
@@ -66,7 +67,8 @@ final class PublishedPorts {
     }
 
     /**
-     * The ports with a number each: the first free one where none is asked for. In mode {@code host} each host chooses its own, one for each backend. Empty if there are not enough.
+     * Returns the ports with the first free number assigned wherever none was requested; empty if too few are free.
+     * Ports in host mode stay unnumbered, because each host chooses one for each backend.
      */
     Optional<List<PublishedPort>> numbered() {
         Set<Port> taken = new HashSet<>(others.keySet());

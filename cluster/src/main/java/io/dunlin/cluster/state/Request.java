@@ -5,15 +5,17 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
 
 /**
- * A command, and who asks. An asker that hears no answer sends its request again, to whichever manager: it takes effect once.
+ * A command with its sender and sequence number. A sender that gets no response resends the request to any manager, and
+ * it takes effect only once.
  *
- * @param asker a node's id
- * @param number of the request: greater than that of any of this asker before, also of its earlier lives
- * @param answeredBelow the asker has the answers to all its requests with lower numbers, and sends none of them again
- * @param nowMillis the time, in milliseconds since 1970, by the clock of the manager that passed it on
+ * @param asker the id of the sending node
+ * @param number the sequence number, which exceeds all earlier ones of this sender, even across restarts
+ * @param answeredBelow the number below which the sender has received all responses and resends no request
+ * @param nowMillis the time at which a manager received the request, in milliseconds since the epoch on that manager's
+ *     clock
  */
 public record Request(String asker, long number, long answeredBelow, long nowMillis, Command command) {
-    /** The same request, passed on at another time. */
+    /** Returns a copy with a different timestamp. */
     public Request at(long otherMillis) {
         return new Request(asker, number, answeredBelow, otherMillis, command);
     }
@@ -29,9 +31,9 @@ public record Request(String asker, long number, long answeredBelow, long nowMil
     }
 
     /**
-     * Reads what {@link #toBytes} gave.
+     * Parses the output of {@link #toBytes}.
      *
-     * @throws MalformedBytes if these are no request, or one of a later version
+     * @throws MalformedBytes if the bytes are malformed, or were written by a later version
      */
     public static Request read(byte[] bytes) {
         var in = new ByteReader(bytes);

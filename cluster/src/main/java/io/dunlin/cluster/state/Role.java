@@ -1,9 +1,9 @@
 package io.dunlin.cluster.state;
 
-/** What a node may do in its swarm. Append only: the place is the number in stored states. */
+/** The role of a node in its swarm. Constants may only be appended, because the ordinal is stored. */
 public enum Role {
-    /** Carries networks and endpoints, and asks managers for what must not disagree. */
+    /** A node that runs tasks and carries overlay traffic, and requests allocations from the managers. */
     WORKER,
-    /** A worker that takes part in deciding. */
+    /** A worker that also replicates the cluster state with Raft. */
     MANAGER
 }

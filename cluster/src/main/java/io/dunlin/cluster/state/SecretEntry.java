@@ -4,11 +4,11 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 
 /**
- * A secret as managers keep it. It never changes.
+ * A secret in the cluster state. Secrets are immutable.
  *
- * @param name no other secret has it
- * @param sealed its content, encrypted by the swarm's key for secrets
- * @param sinceMillis when it was made, in milliseconds since 1970
+ * @param name the secret's unique name
+ * @param sealed the content, encrypted with the swarm's key for secrets
+ * @param sinceMillis when the secret was created, in milliseconds since the epoch
  */
 public record SecretEntry(String id, String name, String sealed, long sinceMillis) {
     void write(ByteWriter out) {

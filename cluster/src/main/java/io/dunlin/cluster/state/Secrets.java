@@ -12,9 +12,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The secrets of a swarm, all encrypted by one key. That key is here too, encrypted for each of the swarm's roots. For one thread. */
+/** The encrypted secrets of the cluster state, and their key, which is encrypted for each root CA. Not thread-safe. */
 public final class Secrets {
-    /** Characters of all sealed secrets together. Each manager has them in its heap, and in each snapshot. */
+    /**
+     * The maximum total length of all encrypted secrets, in characters. Every manager holds them in its heap and in
+     * each snapshot.
+     */
     static final int MOST_TEXT = 8 << 20;
 
     private final SortedMap<String, SecretEntry> byName = new TreeMap<>();
@@ -32,17 +35,19 @@ public final class Secrets {
         return Optional.ofNullable(byName.get(name));
     }
 
-    /** Returns the key as it was sealed last; empty before the first secret. */
+    /** Returns the encrypted key; empty before the first secret is created. */
     public Optional<SealSecretsKey> key() {
         return key.id().isEmpty() ? Optional.empty() : Optional.of(key);
     }
 
-    /** Whether secrets can still be opened when this root is the only one. */
+    /** Returns whether the secrets can still be decrypted when only this root CA is left. */
     boolean opensWith(String root) {
         return key().isEmpty() || key.byRoot().containsKey(root);
     }
 
-    /** Two managers may make the first key at the same time, or one may while another replaces the root. */
+    /**
+     * Stores the key, unless another manager has concurrently created a different one or started a root CA rotation.
+     */
     Outcome keep(SealSecretsKey sealed, List<String> roots) {
         boolean isAnother = key().isPresent() && !key.id().equals(sealed.id());
         if (isAnother || !sealed.byRoot().keySet().containsAll(roots)) {
@@ -52,7 +57,7 @@ public final class Secrets {
         return Outcome.DONE;
     }
 
-    /** Whether the key is still the one with this id; an empty id stands for no key. */
+    /** Returns whether the key still has this id; an empty id means no key. */
     boolean hasKey(String id) {
         return key.id().equals(id);
     }
@@ -69,8 +74,7 @@ public final class Secrets {
         if (byName.containsKey(secret.name())) {
             return Outcome.refused(
                     Reason.EXISTS,
-                    "there is a secret " + secret.name()
-                            + " already, and secrets never change: give the new one another name");
+                    "secret " + secret.name() + " already exists, and secrets are immutable: choose another name");
         }
         long used = byName.values().stream()
                 .mapToLong(each -> each.sealed().length())
@@ -85,7 +89,10 @@ public final class Secrets {
         return Outcome.DONE;
     }
 
-    /** Tasks that an update has not replaced yet count as users, too: they may have to start again. */
+    /**
+     * Removes an unused secret. Tasks that a rolling update has not replaced yet also count as users, because they may
+     * restart.
+     */
     Outcome remove(String name, Services services, Tasks tasks) {
         Set<String> byTasks = tasks.all().stream()
                 .filter(task -> task.isWanted() && task.secrets().contains(name))
@@ -104,7 +111,7 @@ public final class Secrets {
         return Outcome.DONE;
     }
 
-    /** Refuses a service's settings that name a secret which is not there. */
+    /** Returns a refusal if a service's settings reference a secret that does not exist. */
     Optional<Outcome> missing(Map<String, String> settings) {
         return ServiceEntry.secrets(settings).stream()
                 .filter(name -> !byName.containsKey(name))
@@ -114,7 +121,7 @@ public final class Secrets {
 
     private static Outcome notFound(String name) {
         return Outcome.refused(
-                Reason.NOT_FOUND, "secret " + name + " not found: \"overlay-node secret ls\" shows those there are");
+                Reason.NOT_FOUND, "secret " + name + " not found: run \"overlay-node secret ls\" to list the secrets");
     }
 
     void write(ByteWriter out) {

@@ -10,14 +10,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A service of a network.
+ * A service in the cluster state.
  *
- * @param id of this service alone
- * @param network its id
- * @param name without regard to case no other service of the network has it
- * @param hasVip whether it gets virtual IPs; else its name leads to the backends themselves
- * @param vips one of each subnet of the network, filled in when it is made
- * @param settings what managers keep and nodes read, such as how its backends are chosen
+ * @param id the service's unique id
+ * @param network the id of its network
+ * @param name the service's name, which is unique in its network ignoring case
+ * @param hasVip whether the service has virtual IPs; otherwise its name resolves to the backends (DNS round robin)
+ * @param vips one virtual IP for each subnet of the network, allocated when the service is created
+ * @param settings the key-value settings that managers store and nodes interpret, such as the load balancing policy
  */
 public record ServiceEntry(
         String id,
@@ -27,18 +27,18 @@ public record ServiceEntry(
         List<Address> vips,
         List<PublishedPort> ports,
         SortedMap<String, String> settings) {
-    /** The setting that says what the tasks of a service run. Without it the service has none. */
+    /** The key of the task specification. A service without it has no tasks. */
     public static final String RUN = "run";
 
-    /** The setting that says what they ran before the last change of that. */
+    /** The key of the previous task specification, which a rollback restores. */
     public static final String BEFORE = "before.run";
 
-    /** The setting that says of which kind its tasks are. */
+    /** The key of the kind of task. */
     public static final String KIND = "run.kind";
 
     private static final String CONTAINERS = "image";
 
-    /** What the names of settings begin with that tell of tasks. */
+    /** The key prefixes of the settings that describe tasks. */
     private static final List<String> OF_TASKS = List.of(RUN, "tasks.", "renewal.", "before.");
 
     public ServiceEntry {
@@ -47,7 +47,7 @@ public record ServiceEntry(
         settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
     }
 
-    /** A service with a virtual IP, and nothing published. */
+    /** Returns a service with a virtual IP and no published ports. */
     public static ServiceEntry of(String id, String network, String name) {
         return new ServiceEntry(id, network, name, true, List.of(), List.of(), new TreeMap<>());
     }
@@ -56,17 +56,20 @@ public record ServiceEntry(
         return new ServiceEntry(id, network, name, hasVip, vips, others, settings);
     }
 
-    /** The same service with these settings and no others. */
+    /** Returns a copy whose settings are replaced by the given ones. */
     public ServiceEntry settings(SortedMap<String, String> others) {
         return new ServiceEntry(id, network, name, hasVip, vips, ports, others);
     }
 
-    /** Whether the swarm runs tasks for it. Otherwise its backends are attached by people. */
+    /** Returns whether the swarm runs tasks for this service. Otherwise its backends are attached manually. */
     public boolean hasTasks() {
         return settings.containsKey(RUN);
     }
 
-    /** Leaves out what its tasks are, which only those nodes are told that run them: there may be secrets in it. */
+    /**
+     * Returns a copy without the task settings. They may contain credentials, so only the nodes that run the tasks
+     * receive them.
+     */
     ServiceEntry withoutTasks() {
         if (!hasTasks()) {
             return this;
@@ -76,12 +79,15 @@ public record ServiceEntry(
         return settings(others);
     }
 
-    /** Returns the names of the secrets that tasks get by these settings. */
+    /** Returns the names of the secrets that these settings pass to tasks. */
     static List<String> secrets(Map<String, String> settings) {
         return TaskText.of(settings.getOrDefault(RUN, "")).secrets();
     }
 
-    /** Gives up the way back to what tasks ran before, if that needs this secret. */
+    /**
+     * Returns a copy without the previous task specification if that uses this secret, which makes a rollback
+     * impossible.
+     */
     ServiceEntry withoutSecret(String secret) {
         var others = new TreeMap<>(settings);
         if (TaskText.of(settings.getOrDefault(BEFORE, "")).secrets().contains(secret)) {

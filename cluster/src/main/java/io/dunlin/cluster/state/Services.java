@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Services, their virtual IPs and their published ports. For one thread. */
+/** The services of the cluster state, with their virtual IPs and published ports. Not thread-safe. */
 final class Services {
     private final IpamState pools;
     private final Networks networks;
@@ -29,7 +29,7 @@ final class Services {
         return Collections.unmodifiableCollection(byId.values());
     }
 
-    /** The first service of a network, which keeps it from being removed. */
+    /** Returns the first service in a network. A network with a service cannot be removed. */
     Optional<ServiceEntry> firstIn(String network) {
         return byId.values().stream()
                 .filter(service -> service.network().equals(network))
@@ -46,7 +46,7 @@ final class Services {
                         || each.network().equals(asked.network()) && each.name().equalsIgnoreCase(asked.name()));
         if (isTaken) {
             return Outcome.refused(
-                    Reason.EXISTS, "network " + network.get().name() + " has a service " + asked.name() + " already");
+                    Reason.EXISTS, "network " + network.get().name() + " already has a service named " + asked.name());
         }
         var published = new PublishedPorts(asked, byId.values());
         Optional<Outcome> wrong = published.conflict().or(() -> Networks.stranger(network.get(), asked.vips()));
@@ -112,7 +112,7 @@ final class Services {
         return new Requester("vip:" + service.id());
     }
 
-    // ------------------------------------------------------------------ bytes
+    // ------------------------------------------------------------------ encoding
 
     void write(ByteWriter out) {
         out.all(byId.values(), (each, service) -> service.write(each));

@@ -24,7 +24,10 @@ import java.util.Deque;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Takes several things out of the pools, all of them or none: once one is refused nothing more is taken, and {@link #undo} gives back what was. */
+/**
+ * Makes several allocations from the pools atomically: after one is refused no more are made, and {@link #undo}
+ * releases the earlier ones.
+ */
 final class Taking {
     private final IpamState pools;
     private final long nowMillis;
@@ -36,7 +39,7 @@ final class Taking {
         this.nowMillis = nowMillis;
     }
 
-    /** Why something could not be had; empty: all could. */
+    /** Returns why an allocation was refused; empty if all succeeded. */
     Optional<Refusal> refusal() {
         return Optional.ofNullable(refusal);
     }
@@ -59,7 +62,11 @@ final class Taking {
         };
     }
 
-    /** @param wanted 0: any */
+    /**
+     * Allocates a number, such as a VNI.
+     *
+     * @param wanted the requested number; 0 for any free one
+     */
     int number(Requester requester, NumberSpace space, int wanted) {
         Optional<Integer> number = take(
                 wanted == 0

@@ -5,16 +5,17 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import java.util.List;
 
 /**
- * One instance of a service on one node.
+ * A task in the cluster state: one instance of a service on one node.
  *
- * @param id of this task alone
- * @param service its id
- * @param slot its number in the service, from 1; 0: the service runs on every node
- * @param node its id
- * @param run what the task runs, as the service's settings had it when the task was made
- * @param isWanted whether it is to run. Otherwise the node ends it, and then it is gone from here
- * @param text why it does not run, for people
- * @param sinceMillis when the phase began, in milliseconds since 1970
+ * @param id the task's unique id
+ * @param service the id of its service
+ * @param slot the slot number within the service, starting at 1; 0 for a global service
+ * @param node the id of the node that it is assigned to
+ * @param run the encoded task specification, copied from the service when the task was created
+ * @param isWanted whether the desired state is running. Otherwise the node stops the task, which is then removed from
+ *     the state
+ * @param text the human-readable status message, such as the reason for a failure
+ * @param sinceMillis when the current phase began, in milliseconds since the epoch
  */
 public record TaskEntry(
         String id,
@@ -28,7 +29,7 @@ public record TaskEntry(
         long sinceMillis) {
     private static final int OF_ID = 6;
 
-    /** A task that its node has not heard of yet. */
+    /** Returns a newly assigned task, which its node has not acknowledged yet. */
     public static TaskEntry of(String id, String service, int slot, String node, String run) {
         return new TaskEntry(id, service, slot, node, run, true, TaskPhase.ASSIGNED, "", 0);
     }
@@ -41,17 +42,17 @@ public record TaskEntry(
         return new TaskEntry(id, service, slot, node, run, isWanted, other, why, nowMillis);
     }
 
-    /** Returns the beginning of the id, which the names of the task's endpoint end with. */
+    /** Returns the prefix of the id with which the name of the task's endpoint ends. */
     public String shortId() {
         return shortId(id);
     }
 
-    /** Returns the beginning of a task's id. */
+    /** Returns the short prefix of a task id. */
     public static String shortId(String id) {
         return id.substring(0, Math.min(OF_ID, id.length()));
     }
 
-    /** Returns the names of the secrets that it gets. */
+    /** Returns the names of the secrets that the task uses. */
     public List<String> secrets() {
         return TaskText.of(run).secrets();
     }

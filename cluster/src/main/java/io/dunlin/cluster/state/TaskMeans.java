@@ -5,10 +5,10 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import java.util.List;
 
 /**
- * What a node offers to tasks.
+ * A node's capacity for tasks.
  *
- * @param kinds of tasks that it can run, such as programs
- * @param room for all of them together
+ * @param kinds the kinds of tasks that the node can run, such as programs
+ * @param room the total resources that its tasks may reserve
  */
 public record TaskMeans(List<String> kinds, Resources room) {
     public TaskMeans {

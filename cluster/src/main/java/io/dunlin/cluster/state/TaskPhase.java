@@ -1,19 +1,21 @@
 package io.dunlin.cluster.state;
 
-/** What a node says of a task. Append only: the place is the number in stored states. */
+/**
+ * The observed state of a task, as reported by its node. Constants may only be appended, because the ordinal is stored.
+ */
 public enum TaskPhase {
-    /** The node has not said anything yet. */
+    /** The node has not acknowledged the task yet. */
     ASSIGNED,
-    /** It is being started, or does not listen yet on the ports of its service. */
+    /** The task is starting, or does not listen on its service's ports yet. */
     STARTING,
-    /** It does its work. */
+    /** The task is running and ready. */
     RUNNING,
-    /** It ended by itself or could not be started, and is started again after a while. */
+    /** The task exited or could not be started, and is restarted after a backoff. */
     FAILED,
-    /** It ended by itself, and that is all that was wanted of it. */
+    /** The task exited, and its restart policy does not restart it. */
     COMPLETE,
-    /** It was told to end, and its node has heard of that. */
+    /** The node has acknowledged the stop request, and the task is shutting down. */
     ENDING,
-    /** It has ended as it was told to. Nothing is left of it. */
+    /** The task has stopped as requested, and has been cleaned up. */
     ENDED
 }

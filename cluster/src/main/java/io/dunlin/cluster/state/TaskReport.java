@@ -4,10 +4,10 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 
 /**
- * What has become of a task.
+ * A node's status report for one task.
  *
- * @param task its id
- * @param text why it does not run, for people
+ * @param task the task's id
+ * @param text the human-readable status message, such as the reason for a failure
  */
 public record TaskReport(String task, TaskPhase phase, String text) {
     static void write(ByteWriter out, TaskReport report) {

@@ -3,11 +3,12 @@ package io.dunlin.cluster.state;
 import java.util.List;
 
 /**
- * The text that says what a task runs. Managers read only the line that names its secrets; a task without secrets has no such line. A node of a version without secrets cannot read a text
- * that has the line, so it never runs a task without them.
+ * The encoded specification of a task. Managers parse only the first line, which names the task's secrets and is absent
+ * if there are none. A node whose version does not support secrets cannot parse that line, so it never runs a task
+ * without its secrets.
  *
- * @param secrets their names, which have no white space
- * @param forNodes the rest
+ * @param secrets the names of the secrets, which contain no white space
+ * @param forNodes the rest of the specification, which only nodes parse
  */
 public record TaskText(List<String> secrets, String forNodes) {
     private static final String HEAD = "secrets ";
@@ -16,7 +17,7 @@ public record TaskText(List<String> secrets, String forNodes) {
         secrets = List.copyOf(secrets);
     }
 
-    /** Reads what {@link #text} gave. */
+    /** Parses the output of {@link #text}. */
     public static TaskText of(String text) {
         int end = hasSecrets(text) ? text.indexOf('\n') : -1;
         return end < 0

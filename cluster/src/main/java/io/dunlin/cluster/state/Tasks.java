@@ -14,9 +14,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** The tasks of all services, and what nodes offer to them. For one thread. */
+/** The tasks of the cluster state, and the nodes' capacity for them. Not thread-safe. */
 final class Tasks {
-    /** Nodes say why a task fails, and no novels. */
+    /** The maximum length of a task's status message. */
     private static final int LONGEST_TEXT = 500;
 
     private final SortedMap<String, TaskEntry> byId = new TreeMap<>();
@@ -27,12 +27,12 @@ final class Tasks {
         return Collections.unmodifiableCollection(byId.values());
     }
 
-    /** What nodes offer, by their ids. */
+    /** Returns the capacity that each node has reported, by node id. */
     Map<String, TaskMeans> means() {
         return Collections.unmodifiableMap(means);
     }
 
-    /** How many plans there have been. */
+    /** Returns the number of plans applied so far. */
     int plans() {
         return plans;
     }
@@ -41,11 +41,12 @@ final class Tasks {
         means.put(node, offered);
     }
 
-    /** Services and nodes may have gone since the plan was made: their tasks are left out. */
+    /** Applies a plan. Tasks whose service or node has been removed since the plan was computed are skipped. */
     Outcome plan(PlanTasks plan, Predicate<String> isService, Predicate<String> isNode, long nowMillis) {
         if (plan.after() != plans) {
             return Outcome.refused(
-                    Reason.STALE, "this plan follows plan " + plan.after() + ", and there have been " + plans);
+                    Reason.STALE,
+                    "stale plan: it is based on plan " + plan.after() + ", but the latest plan is " + plans);
         }
         plans++;
         plan.begun().stream()
@@ -60,14 +61,14 @@ final class Tasks {
             Optional<TaskEntry> task = Optional.ofNullable(byId.get(report.task()))
                     .filter(each -> each.node().equals(command.node()));
             if (task.isEmpty()) {
-                continue; // it is gone already
+                continue; // The task has already been removed.
             }
             if (report.phase() == TaskPhase.ENDED) {
                 byId.remove(report.task());
                 continue;
             }
             String text = report.text().substring(0, Math.min(report.text().length(), LONGEST_TEXT));
-            boolean isSame = task.get().phase() == report.phase(); // a node that starts anew tells it again
+            boolean isSame = task.get().phase() == report.phase(); // A node that restarts reports the same phase again.
             byId.put(
                     report.task(),
                     task.get().phase(report.phase(), text, isSame ? task.get().sinceMillis() : nowMillis));
@@ -75,12 +76,12 @@ final class Tasks {
         return Outcome.DONE;
     }
 
-    /** A service was removed. */
+    /** Marks the tasks of a removed service for shutdown. */
     void end(String service) {
         byId.replaceAll((_, task) -> task.service().equals(service) ? task.unwanted() : task);
     }
 
-    /** A node was removed for good. */
+    /** Removes the tasks and the capacity of a removed node. */
     void forget(String node) {
         byId.values().removeIf(task -> task.node().equals(node));
         means.remove(node);

@@ -15,27 +15,32 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Whom the swarm lets in: its root certificates, and which tokens hold. No secret is part of it that others than its managers could read. Managers derive a token from the
- * root's private key and from how often the tokens of its role were turned, so that each can show it and none has to store it. For one thread.
+ * The root CA certificates and the join token rotation counts of the cluster state. It contains no secret in plaintext.
+ * Managers derive a token from the root CA's private key and the rotation count of its role, so each can print it and
+ * none stores it. Not thread-safe.
  *
- * <p>A root is replaced in one go: nodes trust the next one beside the one in use, each gets a certificate of it, and after the last one the earlier root is trusted no more.
+ * <p>During a root CA rotation, nodes trust both the active and the next root CA. Each node gets a certificate from the
+ * next one, and after the last node the old root CA is no longer trusted.
  */
 final class Trust {
     private static final long LIFE_SECONDS = Duration.ofDays(90).toSeconds();
 
-    /** The one in use, and the next while it replaces that. */
+    /** The certificate of the active root CA, followed by that of the next one during a rotation. */
     private final List<String> roots = new ArrayList<>();
 
-    /** Keys of roots that replaced others, by root, sealed with the key of the one before. */
+    /** The private keys of successor root CAs by certificate, each encrypted with the key of its predecessor. */
     private final SortedMap<String, String> sealedKeys = new TreeMap<>();
 
-    /** Nodes that have no certificate of the next root yet. */
+    /** The nodes that have no certificate from the next root CA yet. */
     private final SortedSet<String> uncertified = new TreeSet<>();
 
-    /** The root whose key managers fetch from each other, from its proposal until its rotation completes; else empty. */
+    /**
+     * The root CA whose key the managers fetch from each other, from its proposal until its rotation completes;
+     * otherwise empty.
+     */
     private String next = "";
 
-    /** Managers that have confirmed the current step of that rotation. */
+    /** The managers that have confirmed the current step of the rotation. */
     private final SortedSet<String> holders = new TreeSet<>();
 
     private NodeKeys nodeKeys = NodeKeys.NONE;
@@ -60,7 +65,7 @@ final class Trust {
         return List.copyOf(uncertified);
     }
 
-    /** For how long a node's certificate holds. */
+    /** Returns the validity period of node certificates, in seconds. */
     long lifeSeconds() {
         return lifeSeconds;
     }
@@ -69,7 +74,7 @@ final class Trust {
         lifeSeconds = seconds;
     }
 
-    /** How often the tokens for nodes of this role were turned. */
+    /** Returns the number of times that the join token of a role has been rotated. */
     int turns(Role role) {
         return turns.getOrDefault(role, 0);
     }
@@ -91,13 +96,17 @@ final class Trust {
         }
         if (roots.size() == 1) {
             return Outcome.refused(
-                    Reason.NOT_ALLOWED, "it is the only root certificate that the swarm trusts: add another one first");
+                    Reason.NOT_ALLOWED, "cannot remove the swarm's only root CA certificate: add another one first");
         }
         roots.remove(root);
         return Outcome.DONE;
     }
 
-    /** @param nodes all that there are */
+    /**
+     * Starts a rotation as versions before format level 6 do.
+     *
+     * @param nodes the ids of all nodes
+     */
     Outcome replace(Command.ReplaceRoot replace, Collection<String> nodes) {
         if (roots.size() > 1) {
             return inProgress();
@@ -110,10 +119,10 @@ final class Trust {
 
     private static Outcome inProgress() {
         return Outcome.refused(
-                Reason.IN_USE, "the swarm's root is being replaced already: nodes are getting their certificates");
+                Reason.IN_USE, "a root CA rotation is already in progress: nodes are renewing their certificates");
     }
 
-    /** A node has a certificate of the next root, or is gone. */
+    /** Records that a node has a certificate from the next root CA, or has been removed. */
     void certified(String node) {
         if (uncertified.remove(node) && uncertified.isEmpty() && !isRotating()) {
             sealedKeys.remove(roots.removeFirst());
@@ -124,12 +133,12 @@ final class Trust {
         return next;
     }
 
-    /** Whether a {@link Command.RotateRoot} has been applied and its rotation is not complete. */
+    /** Returns whether a {@link Command.RotateRoot} has been applied and its rotation is not complete. */
     private boolean isRotating() {
         return !next.isEmpty() && roots.contains(next);
     }
 
-    /** The roots for which the key of the secrets must be sealed. */
+    /** Returns the root CAs for which the key of the secrets must be encrypted. */
     List<String> sealingRoots() {
         return isRotating() ? List.of(next) : roots();
     }
@@ -166,7 +175,10 @@ final class Trust {
         return List.copyOf(all);
     }
 
-    /** With a majority, every quorum includes a manager that can give the key to the others. */
+    /**
+     * Returns whether a majority of the managers has the next key. Every quorum then includes a manager that can pass
+     * it to the others.
+     */
     boolean hasMajority(List<String> managers) {
         return withoutNext(managers).size() * 2 < managers.size();
     }
@@ -190,7 +202,7 @@ final class Trust {
         return Outcome.DONE;
     }
 
-    /** Drops the old root if a rotation waits for nobody any more. Returns whether it did. */
+    /** Drops the old root CA if the rotation no longer waits for any node. Returns whether it did. */
     boolean complete(List<String> managers) {
         if (!isRotating() || !awaited(managers).isEmpty()) {
             return false;
@@ -206,16 +218,19 @@ final class Trust {
         return nodeKeys;
     }
 
-    /** The key is checked again here, because the manager that authenticated it may have been behind. */
+    /**
+     * Records a node's key. The key is checked again here, because the manager that authenticated it may have had stale
+     * state.
+     */
     Outcome bind(NodeEntry node, Command.BindKey bind) {
         if (!nodeKeys.accepts(node, bind.shown())) {
-            return Outcome.refused(Reason.NOT_ALLOWED, "that is not a key of node " + node.text());
+            return Outcome.refused(Reason.NOT_ALLOWED, "the key does not belong to node " + node.text());
         }
         nodeKeys = nodeKeys.with(bind);
         return Outcome.DONE;
     }
 
-    /** A node was removed. */
+    /** Discards the entries of a removed node. */
     void forget(String node) {
         certified(node);
         holders.remove(node);

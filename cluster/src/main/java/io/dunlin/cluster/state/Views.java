@@ -35,11 +35,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What each node has to know, and whom a command concerns: where thousands of nodes wait for news, only those are looked at. */
+/**
+ * Computes each node's {@link NodeView}, and the nodes whose view a command affects. With thousands of polling nodes,
+ * only the affected views are recomputed.
+ */
 public final class Views {
     private Views() {}
 
-    /** What a node has to know now. One that is no part of the swarm knows the swarm alone. */
+    /** Returns a node's current view. A node that is not a member gets only the swarm-wide fields. */
     public static NodeView of(ClusterState state, String node) {
         boolean isPart = state.node(node).isPresent();
         Set<String> published = state.services().stream()
@@ -91,17 +94,21 @@ public final class Views {
                         .isPresent();
     }
 
-    /** Whether all nodes have ports that lead to a service, whatever networks they have endpoints in. */
+    /** Returns whether a service is published on the ingress routing mesh, so that every node needs its network. */
     private static boolean isPublished(ServiceEntry service) {
         return service.ports().stream().anyMatch(port -> !port.isOnHost());
     }
 
-    /** Which nodes' views a command changes, if it is done. Asked before: of what it removes nothing is known afterwards. */
+    /**
+     * Returns a predicate for the nodes whose view a command may change. Must be called before the command is applied,
+     * while the objects that it removes still exist.
+     */
     public static Predicate<String> concerned(ClusterState state, Command command) {
         return switch (command) {
             case Found _, SetRole _, RemoveNode _, AddRoot _, RemoveRoot _, ReplaceRoot _, ScheduleKeys _ -> _ -> true;
             case Certified(var node) -> {
-                boolean isLast = state.uncertified().equals(List.of(node)); // the root before is trusted no more
+                // After the last node, the old root CA is no longer trusted.
+                boolean isLast = state.uncertified().equals(List.of(node));
                 yield _ -> isLast;
             }
             case AddNode(var node, var replaced) ->
@@ -125,7 +132,7 @@ public final class Views {
                 isPublished(service) ? _ -> true : among(state.nodesIn(service.network()));
             case UpdateService _ -> _ -> true;
             case RemoveService(var service) -> ofService(state, service);
-            default -> _ -> true; // recomputing a view that did not change is only slower, never wrong
+            default -> _ -> true; // Recomputing an unchanged view is slower, but never wrong.
         };
     }
 

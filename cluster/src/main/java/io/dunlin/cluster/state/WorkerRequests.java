@@ -17,28 +17,30 @@ import java.util.stream.Stream;
  * ClusterState#apply}, which cannot change: an old log must replay to the same state.
  */
 public final class WorkerRequests {
-    /** Well above the 63 characters of an endpoint's name and the 25 of an id. */
+    /** The maximum length of a name, well above the 63 characters of an endpoint name and the 25 of an id. */
     private static final int MAX_NAME = 255;
 
     private static final int MAX_ADDRESSES = 16;
     private static final int MAX_TASK_KINDS = 32;
 
-    /** An IPv6 subnet sets no limit of its own. */
+    /**
+     * The maximum number of one node's endpoints in a network. An IPv6 subnet imposes no practical limit of its own.
+     */
     private static final int MAX_ENDPOINTS_PER_NETWORK = 16_384;
 
     private static final int MAX_REPORT_TEXT = 500;
 
-    /** The node shortens the name of its ingress endpoint to one DNS label. */
+    /** The maximum length of an ingress endpoint's name, which the node truncates to one DNS label. */
     private static final int MAX_INGRESS_NAME = 63;
 
     private WorkerRequests() {}
 
-    /** Whether a worker may send this kind of request at all: it changes only what is the sender's own. */
+    /** Returns whether a request changes only the sender's own objects, as every request of a worker must. */
     public static boolean isOwn(Request request) {
         return Permissions.isOwn(request.asker(), request.command());
     }
 
-    /** Returns the refusal that any manager can give, however far behind its state is. */
+    /** Runs the checks that do not depend on the state, which any manager can do. Returns the refusal, if any. */
     public static Optional<Outcome> checkForm(Request request) {
         if (!isOwn(request)) {
             return Optional.of(Permissions.notAManager());
@@ -70,7 +72,10 @@ public final class WorkerRequests {
                                 + ", and no control characters"));
     }
 
-    /** Returns the refusal that depends on the state. Only the leader's state is sure to have the worker's latest task. */
+    /**
+     * Runs the checks that depend on the state, and returns the refusal, if any. Only the leader's state is certain to
+     * include the worker's latest task.
+     */
     public static Optional<Outcome> checkAgainst(ClusterState state, Request request) {
         if (!(request.command() instanceof Attach attach)) {
             return Optional.empty();
@@ -84,8 +89,8 @@ public final class WorkerRequests {
         if (!network.isAttachable() && !isOwnIngress(state, attach) && !state.isOfTask(attach)) {
             return Optional.of(Outcome.refused(
                     Reason.NOT_ALLOWED,
-                    "network " + network.name() + " is not attachable: only the swarm's own tasks are in it"
-                            + " (\"network create --attachable\" makes others)"));
+                    "network " + network.name() + " is not attachable: only the swarm's tasks can use it"
+                            + " (create an attachable one with \"network create --attachable\")"));
         }
         boolean isNew =
                 state.addresses(network.id(), attach.node(), attach.endpoint()).isEmpty();
@@ -97,7 +102,10 @@ public final class WorkerRequests {
         return Optional.empty();
     }
 
-    /** A port in host mode is opened only by the nodes that are in the network already. */
+    /**
+     * Returns whether an endpoint is the node's own ingress endpoint in a network that needs one. A port in host mode
+     * needs one only on nodes that have a task in the network.
+     */
     private static boolean isOwnIngress(ClusterState state, Attach attach) {
         String name = ClusterState.ENTRANCE
                 + state.node(attach.node()).map(NodeEntry::name).orElse("");
@@ -114,8 +122,8 @@ public final class WorkerRequests {
     }
 
     /**
-     * Removes what the state would ignore from a report: other nodes' tasks, repetitions and long texts. Refusing it
-     * instead would make the worker repeat it for ever.
+     * Removes from a report what the state would ignore: other nodes' tasks, duplicates and excess text. Refusing the
+     * report instead would make the worker retry it forever.
      */
     public static Request trimmed(ClusterState state, Request request) {
         if (!(request.command() instanceof ReportTasks(var node, var reports))) {

@@ -1,6 +1,7 @@
 /**
- * What managers decide, as a state machine: {@link io.dunlin.cluster.state.ClusterState} applies requests one by one, and what comes of each follows from those
- * before it alone. No clock, no randomness, no input or output: time and new identifiers come with the requests.
+ * The replicated state machine of a swarm. {@link io.dunlin.cluster.state.ClusterState} applies requests one at a time,
+ * and each outcome depends only on the earlier requests. It uses no clock, randomness or I/O: timestamps and new ids
+ * arrive with the requests.
  */
 @NullMarked
 package io.dunlin.cluster.state;

@@ -44,8 +44,7 @@ class IdentityTest {
         JoinToken worker = root.token(Role.WORKER, 0);
         assertThat(worker.text()).matches("SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}");
         assertThat(worker)
-                .hasToString(
-                        "a token of the swarm with the root " + worker.text().substring(9, 59));
+                .hasToString("join token for the root CA " + worker.text().substring(9, 59));
         assertThat(JoinToken.parse(" " + worker.text() + "\n")).isEqualTo(worker);
         assertThat(root.token(Role.MANAGER, 0)).isNotEqualTo(worker);
         assertThat(root.token(Role.WORKER, 1)).as("after a rotation").isNotEqualTo(worker);
@@ -71,9 +70,9 @@ class IdentityTest {
         assertThat(check(certificate, root, NOW.minus(Duration.ofMinutes(50)))).isEqualTo(WORKER);
         assertThatThrownBy(() -> check(certificate, root, NOW.minus(Duration.ofHours(10))))
                 .isInstanceOf(Untrusted.class)
-                .hasMessageContaining("the clocks differ by 9 h at the least");
+                .hasMessageContaining("the clocks differ by at least 9 h");
         Instant late = NOW.plus(RootAuthority.OF_NODE).plusSeconds(1);
-        assertThatThrownBy(() -> check(certificate, root, late)).hasMessageContaining("has expired on 2027-04-05");
+        assertThatThrownBy(() -> check(certificate, root, late)).hasMessageContaining("expired at 2027-04-05");
         assertThat(Certificates.check(certificate, List.of(root.certificate()), true, late))
                 .isEqualTo(WORKER);
     }
@@ -81,8 +80,9 @@ class IdentityTest {
     @Test
     void anotherSwarmsCertificateIsRefusedAlsoIfItHasTheSameName() throws Exception {
         var other = RootAuthority.create("swarm1", NOW, random);
-        assertThatThrownBy(() -> check(sign(NOW), other, NOW)).hasMessageContaining("is not of this swarm");
-        assertThatThrownBy(() -> check(root.certificate(), root, NOW)).hasMessageContaining("is not of this swarm");
+        assertThatThrownBy(() -> check(sign(NOW), other, NOW)).hasMessageContaining("was not issued by this swarm");
+        assertThatThrownBy(() -> check(root.certificate(), root, NOW))
+                .hasMessageContaining("was not issued by this swarm");
     }
 
     @Test
@@ -94,7 +94,7 @@ class IdentityTest {
         assertThat(own.isDue(NOW.plus(Duration.ofDays(44)))).isFalse();
         assertThat(own.isDue(NOW.plus(Duration.ofDays(46)))).isTrue();
         assertThatThrownBy(() -> Credentials.of(Keys.make(random), sign(NOW).getEncoded(), List.of()))
-                .hasMessage("the certificate is for another key");
+                .hasMessage("the certificate was issued for a different key");
         assertThatThrownBy(() -> Credentials.read(pem.replace("\nM", "\n!")))
                 .isInstanceOf(IOException.class)
                 .hasMessageNotContaining("!");

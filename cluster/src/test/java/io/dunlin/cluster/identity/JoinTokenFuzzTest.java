@@ -15,7 +15,7 @@ class JoinTokenFuzzTest {
             assertThat(token.text()).isEqualTo(text.strip());
             assertThat(JoinToken.parse(token.text())).isEqualTo(token);
         } catch (IllegalArgumentException e) {
-            assertThat(e).hasMessageStartingWith("invalid join token: one begins with");
+            assertThat(e).hasMessageStartingWith("invalid join token: expected 85 characters starting with");
         }
     }
 }

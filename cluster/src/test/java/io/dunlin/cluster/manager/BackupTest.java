@@ -42,7 +42,7 @@ class BackupTest {
         int huge = 2_000_000_000;
         byte[] header = startOfVersion1().small(huge).toBytes();
         assertThatThrownBy(() -> Backup.read(sparse(directory, new byte[0], huge)))
-                .hasMessageContaining("does not start as a backup does");
+                .hasMessageContaining("the backup header is missing");
         assertThatThrownBy(() -> Backup.read(sparse(directory, BACKUP, huge)))
                 .hasMessageContaining("should have " + BACKUP.length);
         assertThatThrownBy(() -> Backup.read(sparse(directory, header, header.length + huge)))

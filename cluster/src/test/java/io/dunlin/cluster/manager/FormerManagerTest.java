@@ -168,7 +168,7 @@ class FormerManagerTest {
             var _ = early.call(new ByteWriter().constant(RpcMethod.PING).toBytes(), TIMEOUT);
             first.requireManager().replaceRoot();
             assertThatThrownBy(() -> early.call(watch().toBytes(), TIMEOUT))
-                    .hasMessageContaining("a key that the swarm does not know");
+                    .hasMessageContaining("does not match the key that the swarm has recorded");
         }
         awaitOnly(offline);
         assertLockedOut(kept);

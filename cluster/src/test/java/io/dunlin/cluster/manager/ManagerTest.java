@@ -212,7 +212,7 @@ class ManagerTest {
             assertThatThrownBy(() ->
                             Joining.join(token, gate.address(), "w2", Keys.make(new SecureRandom()), Clock.systemUTC()))
                     .isInstanceOf(Untrusted.class)
-                    .hasMessageContaining("is no manager of this swarm");
+                    .hasMessageContaining("is not a manager of this swarm");
         }
     }
 
@@ -237,7 +237,7 @@ class ManagerTest {
             JoinToken foreign = another.token(Role.WORKER);
             assertThatThrownBy(() -> swarm.join(foreign, "w3"))
                     .isInstanceOf(Untrusted.class)
-                    .hasMessageContaining("is not of this swarm");
+                    .hasMessageContaining("was not issued by this swarm");
             assertThatThrownBy(() -> Joining.renew(
                             worker.credentials(), another.address(), new SecureRandom(), Clock.systemUTC()))
                     .isInstanceOf(Untrusted.class);

@@ -113,7 +113,7 @@ class MembershipTest {
         List<NodeEntry> left = first.requireManager().read(state -> List.copyOf(state.nodes()));
         assertThat(left).extracting(NodeEntry::name).containsExactly("host");
 
-        assertThatThrownBy(() -> first.leave(false)).hasMessageContaining("it is the last one");
+        assertThatThrownBy(() -> first.leave(false)).hasMessageContaining("this is its last manager");
         first.leave(true);
         assertThat(directory.resolve("host")).isEmptyDirectory();
     }
@@ -202,7 +202,7 @@ class MembershipTest {
             }
         }
         Membership second = resume("copy", 3);
-        await(() -> second.trouble().contains("runs twice"));
+        await(() -> second.trouble().contains("is running twice"));
         await(() -> worker.trouble().isEmpty());
     }
 

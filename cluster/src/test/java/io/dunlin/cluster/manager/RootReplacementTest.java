@@ -88,7 +88,7 @@ class RootReplacementTest {
         await(() -> waiting(first).toString(), () -> waiting(first).equals(List.of(off.node())));
         assertThatThrownBy(() -> first.requireManager().replaceRoot())
                 .isInstanceOf(Refused.class)
-                .hasMessageContaining("is being replaced already");
+                .hasMessageContaining("rotation is already in progress");
         assertThatThrownBy(() -> join(5, old)).hasMessageContaining("a valid join token is necessary");
         join(5, Role.WORKER);
 
@@ -144,7 +144,7 @@ class RootReplacementTest {
         await(() -> waiting(first).toString(), () -> isReplaced(first, before) && isReplaced(second, before));
         assertThat(worker.secret("key")).isEqualTo(content);
         assertThatThrownBy(() -> join(4, Role.WORKER).secret("key"))
-                .hasMessageContaining("no task of this node gets secret key");
+                .hasMessageContaining("no task on this node uses secret key");
 
         byte[] backup = first.requireManager().backup().toBytes();
         assertThat(new String(backup, StandardCharsets.ISO_8859_1))

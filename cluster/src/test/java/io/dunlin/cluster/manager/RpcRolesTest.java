@@ -58,7 +58,7 @@ class RpcRolesTest {
             """;
 
     /** Refusals that an authorized caller gets, because this swarm has no secret and no rotation. */
-    private static final List<String> SERVED = List.of("no task of this node", "does not have the key");
+    private static final List<String> SERVED = List.of("no task on this node", "does not have the key");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -225,7 +225,7 @@ class RpcRolesTest {
         try (Link link = connect(Optional.empty())) {
             assertThatThrownBy(() -> link.call(request, TIMEOUT))
                     .isInstanceOf(Refused.class)
-                    .hasMessageContaining("a worker's token does not admit it");
+                    .hasMessageContaining("it cannot join with a worker token");
         }
     }
 

@@ -36,7 +36,7 @@ class SecretsOfTasksTest {
         swarm.add("w1", "a");
         assertThatThrownBy(() -> swarm.create("web", with("old"))).hasMessageContaining("secret old not found");
         create("old", "sealed");
-        assertThat(create("old", "other")).asString().contains("secrets never change");
+        assertThat(create("old", "other")).asString().contains("secrets are immutable");
         swarm.create("web", with("old"));
         var remove = new Command.RemoveSecret("old");
         assertThat(swarm.ask(remove)).asString().contains("in use by service web");

@@ -75,13 +75,13 @@ class TaskPlannerTest {
         assertThat(swarm.step().waiting())
                 .containsEntry(
                         "web",
-                        "2 of 3 tasks find no node: 1 is lost, 1 is not node.hostname!=a, 1 is without that much processor time");
+                        "2 of 3 tasks have no suitable node: 1 is excluded by the constraint node.hostname!=a, 1 is lost, 1 is short of CPU");
     }
 
     @Test
     void nodesThatCannotRunATaskGetNone() {
         swarm.create("web", ServiceTasks.of("image", "nginx", 1));
-        assertThat(swarm.step().waiting().get("web")).contains("3 are not able to run its kind of tasks (image)");
+        assertThat(swarm.step().waiting().get("web")).contains("3 are unable to run tasks of this kind (image)");
     }
 
     @Test
@@ -203,7 +203,7 @@ class TaskPlannerTest {
         swarm.update(
                 "web",
                 new ServiceTasks("v2", TaskSwarm.PROGRAM, 3, List.of(), List.of(), large, 0, UpdateConfig.DEFAULT));
-        assertThat(swarm.step().waiting().get("web")).contains("3 are without that much memory");
+        assertThat(swarm.step().waiting().get("web")).contains("3 are short of memory");
         swarm.settle();
         assertThat(swarm.running("web")).hasSize(3).allMatch(task -> task.run().equals("v1"));
 

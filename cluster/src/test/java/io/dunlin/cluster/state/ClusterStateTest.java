@@ -78,11 +78,11 @@ class ClusterStateTest {
         assertThat(swarm.state.apply(stranger))
                 .isEqualTo(Outcome.refused(Reason.NOT_ALLOWED, "node x is no part of this swarm"));
         assertThat(ClusterState.empty().apply(stranger))
-                .isEqualTo(Outcome.refused(Reason.NOT_ALLOWED, "there is no swarm yet"));
+                .isEqualTo(Outcome.refused(Reason.NOT_ALLOWED, "the swarm is not initialized yet"));
         refused(
                 new Found("s2", Swarm.node("m2", Role.MANAGER), "other root", IpamConfig.defaults(), 4789),
                 Reason.NOT_ALLOWED,
-                "this swarm (s1) has begun already");
+                "this swarm (s1) is already initialized");
     }
 
     // ------------------------------------------------------------------ nodes
@@ -145,7 +145,7 @@ class ClusterStateTest {
         done(new AddNode(Swarm.node("w2", Role.WORKER), ""));
         done(new RaiseLevel(2));
         done(new ReplaceRoot("next", "sealed"));
-        refused(new ReplaceRoot("another", "sealed"), Reason.IN_USE, "being replaced already");
+        refused(new ReplaceRoot("another", "sealed"), Reason.IN_USE, "rotation is already in progress");
         done(new AddNode(Swarm.node("w3", Role.WORKER), "")); // gets one of the next root at once
         assertThat(swarm.state.roots()).containsExactly(Swarm.ROOT, "next");
         done(new Certified("w1"));
@@ -158,7 +158,7 @@ class ClusterStateTest {
 
     @Test
     void aRootAndATokenCanBeReplaced() {
-        refused(new RemoveRoot(Swarm.ROOT), Reason.NOT_ALLOWED, "the only root certificate");
+        refused(new RemoveRoot(Swarm.ROOT), Reason.NOT_ALLOWED, "only root CA certificate");
         done(new AddRoot("new root"));
         done(new RemoveRoot(Swarm.ROOT));
         assertThat(swarm.state.roots()).containsExactly("new root");
@@ -227,7 +227,7 @@ class ClusterStateTest {
         refused(
                 new Attach(backend.id(), "m1", "web", List.of(Address.parse("10.9.0.2"))),
                 Reason.INVALID,
-                "10.9.0.2 is in no subnet of network backend");
+                "10.9.0.2 is not in any subnet of network backend");
         assertThat(swarm.attach(backend, "m1", "web")).isEqualTo(first);
 
         done(new Attach(backend.id(), "m1", "web", List.of(Address.parse("10.0.0.77"))));
@@ -265,7 +265,7 @@ class ClusterStateTest {
         refused(
                 new CreateService(ServiceEntry.of("b", backend.id(), "WEB")),
                 Reason.EXISTS,
-                "has a service WEB already");
+                "already has a service named WEB");
         refused(
                 new CreateService(
                         ServiceEntry.of("b", backend.id(), "api").publish(List.of(tcp(8081, 80), tcp(8081, 81)))),

@@ -38,6 +38,6 @@ class RequestBytesTest {
         bytes[bytes.length - 1] = 2;
         assertThatThrownBy(() -> Request.read(bytes))
                 .isInstanceOf(MalformedBytes.class)
-                .hasMessage("no Role has the number 2");
+                .hasMessage("unknown Role ordinal 2");
     }
 }

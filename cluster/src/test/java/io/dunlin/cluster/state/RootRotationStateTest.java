@@ -69,7 +69,7 @@ class RootRotationStateTest {
         commit(new HoldsRoot("m2", "next", false));
         commit(ROTATE);
         assertThat(swarm.state.roots()).containsExactly(Swarm.ROOT, "next");
-        refused(new ProposeRoot("another"), "being replaced already");
+        refused(new ProposeRoot("another"), "rotation is already in progress");
     }
 
     @Test
@@ -103,8 +103,8 @@ class RootRotationStateTest {
     void afterAProposalOnlyANodesOwnKeyCanAddAnother() {
         commit(new BindKey("m2", "legacy", "legacy"));
         commit(new ProposeRoot("next"));
-        refused(new BindKey("m2", "forged", "forged"), "not a key of node");
-        refused(new BindKey("m3", "forged", "forged"), "not a key of node");
+        refused(new BindKey("m2", "forged", "forged"), "does not belong to node");
+        refused(new BindKey("m3", "forged", "forged"), "does not belong to node");
         for (int i = 0; i < 10; i++) { // renewals whose responses are lost
             commit(new BindKey("m2", "legacy", "key" + i));
         }
@@ -117,6 +117,6 @@ class RootRotationStateTest {
         commit(new Command.AddNode(NodeEntry.of("w1", "old", Role.WORKER, ClusterState.OF_SECRETS, 0), ""));
         commit(new ProposeRoot("next"));
         commit(new BindKey("w1", "first", "first"));
-        refused(new BindKey("w1", "second", "second"), "not a key of node");
+        refused(new BindKey("w1", "second", "second"), "does not belong to node");
     }
 }

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Compares each service's tasks with its desired state. The report is also served on the web page, so it never quotes what a task says about its failure, which may
- * contain the task's output; it refers to {@code service ps} instead.
+ * Compares each service's tasks with its desired state. The report is also served on the web page, so it never quotes a
+ * task's failure message, which may contain the task's output; it refers to {@code service ps} instead.
  */
 final class ServiceProblems {
     /** A new task that has not started after this long holds up its rolling update. */
@@ -28,7 +28,11 @@ final class ServiceProblems {
 
     private ServiceProblems() {}
 
-    /** @param down the ids of the nodes that are down. Their tasks do not count as running, whatever they last reported */
+    /**
+     * Returns the problems of all services.
+     *
+     * @param down the ids of the nodes that are down. Their tasks do not count as running, whatever they last reported
+     */
     static List<Problem> of(ClusterState state, Set<String> down, long nowMillis) {
         Map<String, List<TaskEntry>> tasks =
                 state.tasks().stream().filter(TaskEntry::isWanted).collect(Collectors.groupingBy(TaskEntry::service));
@@ -84,7 +88,10 @@ final class ServiceProblems {
                 : Optional.of(looping + " of " + tasks.size() + " tasks crash repeatedly");
     }
 
-    /** An old task and its replacement share a slot, or a node if the service is global. */
+    /**
+     * Counts the distinct slots of tasks. An old task and its replacement share a slot, or a node if the service is
+     * global.
+     */
     private static long slots(List<TaskEntry> tasks) {
         return tasks.stream()
                 .map(task -> task.slot() == 0 ? task.node() : Integer.toString(task.slot()))

@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The problems of a swarm as one of its nodes sees them. A worker knows only whether it is in contact; a manager also knows the quorum, all nodes and all services. */
+/**
+ * Lists the problems of a swarm as one of its nodes sees them. A worker knows only whether it is in contact with the
+ * others; a manager also checks the quorum, all nodes and all services.
+ */
 public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) implements Supplier<List<Problem>> {
     private static final String SELF = "this node";
 
@@ -46,7 +49,8 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
     private List<Problem> ofWorker(NodeView view, Set<String> peers) {
         var problems = new ArrayList<Problem>();
         if (view.seat() > 0) {
-            problems.add(new Problem(Problem.MANAGER, SELF, "it is a manager, but its manager is not running"));
+            problems.add(
+                    new Problem(Problem.MANAGER, SELF, "it has the manager role, but its Raft manager is not running"));
         }
         if (peers.isEmpty() && view.managers().stream().anyMatch(id -> !id.equals(part.node()))) {
             problems.add(
@@ -59,7 +63,7 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
     }
 
     private List<Problem> ofManager(Agreement manager, Set<String> peers) {
-        if (manager.isStopped()) { // its copy of the state is out of date; the cause has been listed already
+        if (manager.isStopped()) { // Its copy of the state is out of date, and the cause has already been listed.
             return List.of(new Problem(Problem.MANAGER, SELF, "its manager is stopped"));
         }
         Collection<String> silent = manager.silent();
@@ -78,7 +82,11 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
         }
     }
 
-    /** @param silent the ids of the managers that this one does not hear */
+    /**
+     * Returns the problems of the quorum.
+     *
+     * @param silent the ids of the managers that this manager cannot reach
+     */
     private static List<Problem> ofQuorum(ClusterState state, Collection<String> silent, boolean hasLeader) {
         List<NodeEntry> managers = state.nodes().stream()
                 .filter(each -> each.role() == Role.MANAGER)
@@ -88,7 +96,7 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
         int needed = managers.size() / 2 + 1;
         int reachable = managers.size() - missing.size();
         var problems = new ArrayList<Problem>();
-        // A leader steps down when it loses its quorum, so having one is the test.
+        // A leader steps down when it loses its quorum, so the presence of a leader proves a quorum.
         if (!hasLeader && reachable < needed) {
             problems.add(new Problem(
                     Problem.QUORUM,

@@ -1,4 +1,4 @@
-/** What a swarm adds to its nodes' health reports: the state of managers, nodes and services. */
+/** Adds the state of a swarm's managers, nodes and services to the health reports of its nodes. */
 @NullMarked
 package io.dunlin.swarm.health;
 

@@ -10,14 +10,14 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Keeps a swarm's backup in a new file that is its owner's alone. */
+/** Writes a swarm's backup to a new file that only its owner can read. */
 public final class BackupFile {
     private BackupFile() {}
 
     /**
-     * Writes it whole, or leaves no file.
+     * Writes the complete backup, or leaves no file.
      *
-     * @throws java.nio.file.FileAlreadyExistsException if there is such a file
+     * @throws java.nio.file.FileAlreadyExistsException if the file exists
      */
     public static void write(Backup backup, Path file) throws IOException {
         var rest = ByteBuffer.wrap(backup.toBytes());
@@ -28,7 +28,7 @@ public final class BackupFile {
                     out.write(rest);
                 }
                 out.force(true);
-            } catch (IOException e) { // a full disk: half a backup would pass for a whole one
+            } catch (IOException e) { // For example a full disk. A partial backup could be mistaken for a complete one.
                 Files.delete(file);
                 throw e;
             }

@@ -7,15 +7,17 @@ import io.dunlin.cluster.state.Outcome;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Proposes changes to the managers, and turns their refusals into exceptions. */
+/** Proposes commands to the managers, and converts their rejections to exceptions. */
 final class Decisions {
     private Decisions() {}
 
     /**
-     * Validates a command and commits it. If it needs a later format level, the swarm is raised to that first.
+     * Validates a command and commits it. If the command needs a higher format level, the swarm's level is raised
+     * first.
      *
-     * @throws IllegalArgumentException if it breaks a rule of {@link Proposals}; nothing has entered the log then
-     * @throws IllegalStateException if the managers refused it
+     * @throws IllegalArgumentException if the command breaks a rule of {@link Proposals}; nothing has entered the Raft
+     *     log in that case
+     * @throws IllegalStateException if the managers rejected the command
      */
     static void make(Agreement manager, Command command) throws IOException {
         Optional<String> violation =
@@ -30,7 +32,7 @@ final class Decisions {
         require(manager.change(command));
     }
 
-    /** @throws IllegalStateException if it was refused, and why */
+    /** Throws an {@link IllegalStateException} with the managers' reason if they rejected a command. */
     static void require(Outcome outcome) {
         if (outcome instanceof Outcome.Refused refused) {
             throw new IllegalStateException(refused.text());

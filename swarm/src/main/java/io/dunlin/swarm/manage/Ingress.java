@@ -7,13 +7,16 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import java.io.IOException;
 
-/** The network for the traffic of published ports. As Docker's it has the first subnet of the first pool. */
+/**
+ * The ingress network, which carries the traffic of published ports. As in Docker, it gets the first subnet of the
+ * first address pool.
+ */
 public final class Ingress {
     private static final String NAME = "ingress";
 
     private Ingress() {}
 
-    /** Makes it, unless the new swarm has one. */
+    /** Creates the ingress network unless the swarm already has one. */
     public static void make(Agreement manager, Host host) throws IOException {
         if (!manager.read(state -> state.networks().stream().anyMatch(NetworkEntry::isIngress))) {
             Decisions.require(manager.change(new Command.CreateNetwork(

@@ -26,14 +26,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The networks of a swarm. */
+/** Lists, creates and removes the networks of a swarm. */
 record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
-    /** RFC 8200 section 5. */
+    /** The minimum link MTU of IPv6 (RFC 8200 section 5). */
     private static final int MIN_IPV6_MTU = 1280;
 
     private static final int MAX_MTU = 65_535;
 
-    /** A network as it was. */
+    /** An immutable snapshot of a network. */
     private record Described(
             String id,
             String name,
@@ -109,7 +109,10 @@ record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
         return manager.find(state -> state.network(entry.id()).map(each -> describe(state, each)));
     }
 
-    /** A network without subnets gets one of each address family that the pools have. */
+    /**
+     * Returns whether the network has an IPv6 subnet. A network without explicit subnets gets one for each address
+     * family in the pools.
+     */
     private static boolean hasIpv6(ClusterState state, NetworkEntry network) {
         return network.subnets().isEmpty()
                 ? state.poolConfig().pools().stream()
@@ -169,7 +172,7 @@ record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
         Agreement manager = part.requireManager();
         SwarmNetwork before = manager.read(state -> state.network(name).map(each -> describe(state, each)))
                 .orElseThrow(() -> new IllegalStateException(
-                        "network " + name + " not found: \"overlay-node network ls\" shows those there are"));
+                        "network " + name + " not found: run \"overlay-node network ls\" to list the networks"));
         Decisions.require(manager.change(new Command.RemoveNetwork(before.id(), isForced)));
         return before;
     }

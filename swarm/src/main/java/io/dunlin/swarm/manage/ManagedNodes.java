@@ -21,9 +21,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The nodes of a swarm: managers know which there are, and gossip which are up. */
+/**
+ * Lists, updates and removes the nodes of a swarm. The cluster state says which nodes exist, and gossip says which are
+ * up.
+ */
 record ManagedNodes(SwarmPart part, OverlayNode node) {
-    /** A node as it was. */
+    /** An immutable snapshot of a node. */
     private record Described(
             String id,
             String name,
@@ -51,7 +54,7 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
     /**
      * Finds a node.
      *
-     * @param text its name, its id, or the beginning of its id; {@code self} for the node that was asked
+     * @param text the node's name, its id or a prefix of its id; {@code self} for the local node
      */
     private NodeEntry find(Agreement manager, String text) throws IOException {
         return manager.read(state -> find(state, text, part.node()));
@@ -66,9 +69,9 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
         if (found.size() != 1) {
             throw new IllegalStateException(
                     found.isEmpty()
-                            ? "node " + text + " not found: \"overlay-node node ls\" shows those there are"
-                            : "node " + text + " may be "
-                                    + found.stream().map(NodeEntry::id).toList() + ": give more of its id");
+                            ? "node " + text + " not found: run \"overlay-node node ls\" to list the nodes"
+                            : "node " + text + " is ambiguous, it matches "
+                                    + found.stream().map(NodeEntry::id).toList() + ": use a longer id prefix");
         }
         return found.getFirst();
     }
@@ -147,7 +150,7 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
                 after -> after.labels().equals(labels));
     }
 
-    /** Makes the command that changes a node, out of the node as it was. */
+    /** Builds the command that updates a node from the node's current entry. */
     private interface Change {
         Command of(NodeEntry before);
     }
@@ -167,7 +170,7 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
         }
         if (!isForced && before.isUp()) {
             throw new IllegalStateException("node " + before.name() + " (" + before.id()
-                    + ") is up: have it leave (\"overlay-node swarm leave\" there), or remove it with --force");
+                    + ") is up: run \"overlay-node swarm leave\" on that node, or remove it with --force");
         }
         Decisions.require(manager.change(new Command.RemoveNode(entry.id(), isForced)));
         return before;

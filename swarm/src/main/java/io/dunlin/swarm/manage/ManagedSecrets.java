@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
-/** The secrets of a swarm, as managers know them. */
+/** Lists, creates and removes the secrets of a swarm. */
 record ManagedSecrets(SwarmPart part, Host host) {
     private record Described(String id, String name, Instant created) implements SwarmSecret {}
 
@@ -31,14 +31,14 @@ record ManagedSecrets(SwarmPart part, Host host) {
                 .filter(each -> each.name().equals(secret) || each.id().equals(secret))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
-                        "secret " + secret + " not found: \"overlay-node secret ls\" shows those there are"));
+                        "secret " + secret + " not found: run \"overlay-node secret ls\" to list the secrets"));
     }
 
     SwarmSecret create(String name, byte[] content) throws IOException {
-        var _ = TaskSecret.named(name); // refuses a name that no task could ask for
+        var _ = TaskSecret.named(name); // Rejects a name that no task could reference.
         if (content.length == 0 || content.length > SwarmSecret.MOST_BYTES) {
             throw new IllegalArgumentException(
-                    "secret " + name + " has " + content.length + " bytes: allowed are 1 to " + SwarmSecret.MOST_BYTES);
+                    "secret " + name + " has " + content.length + " bytes: expected 1 to " + SwarmSecret.MOST_BYTES);
         }
         Agreement manager = part.requireManager();
         var entry = new SecretEntry(

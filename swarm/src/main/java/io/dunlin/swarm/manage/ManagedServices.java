@@ -26,9 +26,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The services of a swarm: what managers know of them, and who is behind them as far as this node sees, which takes part in some networks alone. */
+/**
+ * Lists, creates, updates and removes the services of a swarm. Their specifications come from the cluster state. Their
+ * backends come from the local node, which knows them only for the networks that it has joined.
+ */
 record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks running) {
-    /** A service as it was. */
+    /** An immutable snapshot of a service. */
     private record Described(
             String id,
             String network,
@@ -101,7 +104,12 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
         return create(networks -> network(networks, network), spec, published, Optional.empty());
     }
 
-    /** @param network null: the only one there is, and where there is none that of published ports */
+    /**
+     * Creates a service that runs tasks.
+     *
+     * @param network the network's name or id; null selects the only user-defined network, or the ingress network if
+     *     there is none
+     */
     SwarmService create(@Nullable String network, ServiceSpec spec, List<PublishedPort> published, ServiceTasks tasks)
             throws IOException {
         TaskRules.check(tasks);
@@ -115,7 +123,10 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
                 : network(networks, name);
     }
 
-    /** Chooses the network of a new service. It runs on the caller's thread, so that a refusal reaches the caller unchanged. */
+    /**
+     * Selects the network of a new service. It runs on the caller's thread, so that an exception reaches the caller
+     * unchanged.
+     */
     private interface Choice {
         NetworkEntry network(List<NetworkEntry> networks);
     }
@@ -155,7 +166,7 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
             throw new IllegalStateException(
                     name != null || all.isEmpty()
                             ? "network " + (name == null ? "" : name + " ")
-                                    + "not found: \"overlay-node network create\" makes one"
+                                    + "not found: create one with \"overlay-node network create\""
                             : "the swarm has several networks, choose one with --network: "
                                     + String.join(
                                             ", ",
@@ -177,13 +188,16 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
         if (found.size() != 1) {
             throw new IllegalStateException(
                     found.isEmpty()
-                            ? "service " + name + " not found: \"overlay-node service ls\" shows those there are"
-                            : "several networks have a service " + name + ": choose one with --network");
+                            ? "service " + name + " not found: run \"overlay-node service ls\" to list the services"
+                            : "several networks have a service named " + name + ": choose one with --network");
         }
         return found.getFirst();
     }
 
-    /** Finds a service that is about to be updated. An update would replace unreadable settings by their substitutes. */
+    /**
+     * Finds a service that is about to be updated, and rejects it if its settings are unreadable: the update would
+     * overwrite them with placeholders.
+     */
     SwarmService findReadable(@Nullable String network, String name) throws IOException {
         SwarmService service = find(network, name);
         if (!service.error().isEmpty()) {

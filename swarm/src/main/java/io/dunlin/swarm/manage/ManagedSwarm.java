@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A swarm as the managers have it that a node reaches. */
+/** Implements {@link Swarm} on the cluster state, as seen from one node. */
 public final class ManagedSwarm implements Swarm {
     private final SwarmPart part;
     private final ManagedNodes nodes;
@@ -32,7 +32,11 @@ public final class ManagedSwarm implements Swarm {
     private final ManagedTasks tasks;
     private final ManagedSecrets secrets;
 
-    /** @param part of the node in its swarm, which has heard from managers */
+    /**
+     * Creates the view for one node.
+     *
+     * @param part the node's membership, which must already have received its assignments
+     */
     public ManagedSwarm(SwarmPart part, Host host, OverlayNode node) {
         this.part = part;
         this.nodes = new ManagedNodes(part, node);
@@ -160,7 +164,7 @@ public final class ManagedSwarm implements Swarm {
     }
 
     private SwarmService ofTasks(@Nullable String network, String name) throws IOException {
-        var _ = part.requireManager(); // a worker knows services, and not what runs them
+        var _ = part.requireManager(); // A worker knows the services, but not their task specifications.
         return withTasks(services.find(network, name));
     }
 
@@ -171,8 +175,8 @@ public final class ManagedSwarm implements Swarm {
 
     private static SwarmService withTasks(SwarmService service) {
         if (service.tasks().isEmpty()) {
-            throw new IllegalStateException("service " + service.spec().name()
-                    + " has no tasks of the swarm: its backends were attached one by one");
+            throw new IllegalStateException(
+                    "service " + service.spec().name() + " has no swarm tasks: its backends were attached manually");
         }
         return service;
     }

@@ -27,22 +27,22 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
-/** The tasks of a swarm's services, as managers know them. */
+/** Lists, updates and rolls back the tasks of a swarm's services. */
 record ManagedTasks(SwarmPart part, Host host) {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    /** A task as it was. */
+    /** An immutable snapshot of a task. */
     private record Described(
             String id, String name, String service, String node, TaskSpec spec, State state, Instant since, String why)
             implements SwarmTask {}
 
-    /** What managers know of all tasks of a service. */
+    /** The number of running tasks of a service, and the reason why others are pending. */
     record Summary(int running, String waitsFor) {
-        /** There are no tasks, or this node is no manager and knows of none. */
+        /** The summary of a service without tasks, and of every service on a worker. */
         static final Summary NONE = new Summary(0, "");
     }
 
-    /** Has a service run something else, or more or fewer of it. */
+    /** Changes the task specification or the replicas of a service. */
     void update(String id, TaskSpec spec, Replicas replicas) throws IOException {
         Agreement manager = part.requireManager();
         ServiceEntry before = manager.find(state -> state.service(id));
@@ -59,7 +59,7 @@ record ManagedTasks(SwarmPart part, Host host) {
         if (settings.isEmpty()) {
             throw new IllegalStateException(
                     "service " + before.name()
-                            + " cannot go back: its tasks have always run what they run now, or used a secret before that was removed since");
+                            + " cannot be rolled back: it has no previous specification, or that specification used a secret that has been removed");
         }
         set(manager, before, settings);
     }
@@ -71,7 +71,10 @@ record ManagedTasks(SwarmPart part, Host host) {
                 state.service(before.id()).filter(after -> after.settings().equals(settings)));
     }
 
-    /** Sums up the tasks of all services, by the services' ids: what one of them waits for may be what another one has. */
+    /**
+     * Summarizes the tasks of all services, by service id. All services are planned together, because they compete for
+     * the same capacity.
+     */
     Map<String, Summary> summaries() throws IOException {
         Optional<? extends Agreement> manager = part.manager();
         return manager.isEmpty() ? Map.of() : manager.get().read(this::summaries);
@@ -110,7 +113,7 @@ record ManagedTasks(SwarmPart part, Host host) {
         String node = manager.read(state -> state.tasks().stream()
                         .filter(task -> task.id().equals(id))
                         .findFirst())
-                .orElseThrow(() -> new IllegalStateException("task " + id + " is gone"))
+                .orElseThrow(() -> new IllegalStateException("task " + id + " no longer exists"))
                 .node();
         return OutputQuestion.answer(
                 manager.ask(node, new OutputQuestion(id, position, lines, mostBytes).toBytes(), PATIENCE));

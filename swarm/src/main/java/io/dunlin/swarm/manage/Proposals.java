@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The last check before a command is proposed to the Raft log: every manager and worker must be able to read it back and to act on it. Refusing
- * it during replay instead would change the meaning of logs that earlier releases wrote.
+ * Validates a command before it is proposed to the Raft log: every manager and worker must be able to parse it and to
+ * act on it. Rejecting it during replay instead would change the meaning of logs that earlier releases wrote.
  */
 final class Proposals {
     private Proposals() {}
@@ -67,9 +67,9 @@ final class Proposals {
         return hasSamePorts ? Optional.empty() : ports(state, service);
     }
 
-    /** Finds the ports that the managers would accept and every node would fail to open. */
+    /** Rejects the ports that the managers would accept but no node could open. */
     private static Optional<String> ports(ClusterState state, ServiceEntry service) {
-        // A node identifies a port whose number it chooses by the name of the service, the target and the protocol.
+        // A node identifies a dynamically assigned port by the service name, the target port and the protocol.
         Set<PublishedPort> unnumbered = state.services().stream()
                 .filter(other ->
                         !other.id().equals(service.id()) && other.name().equals(service.name()))

@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 /**
  * Checks that a majority of the managers is still reachable after a role change.
  *
- * <p>It asks the managers which nodes they hear right now. Gossip would not do: it reports a node as up for seconds after a
- * crash, and as down for a moment after it has joined.
+ * <p>The check asks the managers which nodes they are in contact with. Gossip is too imprecise for this: it reports a
+ * node as up for seconds after a crash, and as down for a moment after it has joined.
  */
 final class QuorumGuard {
-    /** A busy node may miss one probe, which takes a quarter of a second. */
+    /** The number of probes, each of which takes a quarter of a second. A busy node may miss one. */
     private static final int PROBES = 8;
 
     private QuorumGuard() {}
@@ -37,7 +37,7 @@ final class QuorumGuard {
             after.add(node);
         }
         if (node.role() == role || after.isEmpty()) {
-            return Optional.empty(); // The state machine itself refuses to give up the last manager.
+            return Optional.empty(); // The state machine itself refuses to demote or remove the last manager.
         }
         Set<String> missing = after.stream().map(NodeEntry::id).collect(Collectors.toCollection(HashSet::new));
         missing.add(node.id());
@@ -46,7 +46,7 @@ final class QuorumGuard {
         List<String> unreachable = List.of();
         for (int probe = 0; probe < PROBES; probe++) {
             Set<String> heard = new HashSet<>(manager.heard(Set.copyOf(missing)));
-            heard.removeAll(manager.silent()); // The node runs, but its manager takes no part in Raft.
+            heard.removeAll(manager.silent()); // These nodes are up, but their managers do not participate in Raft.
             missing.removeAll(heard);
             unreachable = after.stream()
                     .filter(each -> missing.contains(each.id()))

@@ -20,7 +20,7 @@ final class StateSize {
      */
     private static final long MAX_BYTES = (long) Math.clamp(Runtime.getRuntime().maxMemory() / 20 >> 20, 6, 32) << 20;
 
-    /** Roughly the identifiers and the status of one task, or the lengths of one setting. */
+    /** The approximate size of one task's identifiers and status, in bytes. */
     private static final int TASK_OVERHEAD = 150;
 
     private static final int SETTING_OVERHEAD = 8;
@@ -63,7 +63,10 @@ final class StateSize {
                 + state.nodes().stream().mapToLong(each -> size(each.labels())).sum();
     }
 
-    /** The specification counts twice from the start, once for the copy that a rollback needs: otherwise an update that shrinks it could be refused. */
+    /**
+     * Returns the size of a service with its tasks. The specification always counts twice, to cover the copy for a
+     * rollback: otherwise an update that shrinks it could be rejected.
+     */
     private static long size(ClusterState state, ServiceEntry service) {
         Map<String, String> settings = service.settings();
         long run = size(settings.getOrDefault(ServiceEntry.RUN, ""));

@@ -16,14 +16,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The settings of a service, as far as they can be read. An earlier release may have committed settings that it could not read back, and a later one
- * may write some that this one does not know. Each unreadable part is replaced by a neutral value, so that the service can be listed and removed.
+ * The settings of a service, as far as they can be parsed. An earlier release may have committed settings that it could
+ * not read back, and a later release may write settings that this one does not know. Each unreadable part is replaced
+ * by a placeholder, so that the service can be listed and removed.
  *
- * @param error why some part cannot be read; empty if all can
+ * @param error the reason why a part is unreadable; empty if all parts are readable
  */
 record StoredService(
         ServiceSpec spec, List<PublishedPort> published, Optional<TaskSpec> tasks, Replicas replicas, String error) {
-    /** Stands for a command that cannot be read. */
+    /** The placeholder for an unreadable task specification. */
     private static final TaskSpec UNREADABLE = TaskSpec.of("unknown", "(unreadable)");
 
     static StoredService read(ServiceEntry service) {
@@ -39,7 +40,7 @@ record StoredService(
         return new StoredService(spec, published, tasks, replicas, errors.isEmpty() ? "" : errors.getFirst());
     }
 
-    /** Reads what a task runs, for a listing. */
+    /** Parses a task specification for a listing, with a placeholder if it is unreadable. */
     static TaskSpec task(String run) {
         return read(() -> TaskSettings.read(run), () -> UNREADABLE, new ArrayList<>());
     }

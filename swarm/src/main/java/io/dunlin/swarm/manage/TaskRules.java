@@ -25,7 +25,10 @@ public final class TaskRules {
     /** Linux refuses a longer argument or variable: MAX_ARG_STRLEN in execve(2), which counts the final NUL. */
     private static final int MAX_ARGUMENT_BYTES = (128 << 10) - 1;
 
-    /** For all constraints and preferences together, in characters. The scheduler parses them in every round. */
+    /**
+     * The maximum total length of all constraints and preferences, in characters. The scheduler parses them in every
+     * round.
+     */
     private static final int MAX_PLACEMENT = 8 << 10;
 
     /** The characters of an image reference. Its exact grammar is left to the engine, because Docker and Podman differ. */
@@ -59,7 +62,8 @@ public final class TaskRules {
     }
 
     /**
-     * Checks an update. What an earlier release accepted and the update leaves unchanged is tolerated, so that such a service can still be scaled.
+     * Checks an update. A violation that an earlier release accepted and the update leaves unchanged is tolerated, so
+     * that such a service can still be scaled.
      *
      * @throws IllegalArgumentException with the first new violation
      */
@@ -92,7 +96,7 @@ public final class TaskRules {
         String what = isImage ? "the image" : "the program";
         List<String> command = spec.command();
         if (command.isEmpty() || command.getFirst().isBlank()) {
-            violations.add(what + " is empty: give the one that the tasks are to run");
+            violations.add(what + " is empty: specify what the tasks run");
             return;
         }
         if (isImage || spec.kind().equals(TaskSpec.PROGRAM)) {

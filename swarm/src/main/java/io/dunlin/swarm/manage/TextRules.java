@@ -4,14 +4,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 
-/** The characters that a string in the cluster state may contain. Messages name the character and its position, and never repeat the string. */
+/**
+ * Validates the characters of strings in the cluster state. Messages name the character and its position, and never
+ * repeat the string.
+ */
 final class TextRules {
-    /** For all labels of one node or network together, in characters. */
+    /** The maximum total length of the labels of one node or network, in characters. */
     private static final int MAX_LABELS = 64 << 10;
 
     private TextRules() {}
 
-    /** Checks a name, a path or a label, in which no control character has a meaning. */
+    /** Checks a name, a path or a label, none of which may contain a control character. */
     static Optional<String> singleLine(String what, String text) {
         return find(what, text, c -> Character.isISOControl(c) || c == 0x2028 || c == 0x2029);
     }
@@ -24,7 +27,8 @@ final class TextRules {
     private static Optional<String> find(String what, String text, IntPredicate isForbidden) {
         for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
             int c = text.codePointAt(i);
-            // UTF-8 cannot encode half of a surrogate pair, so the log would hold another string than was checked.
+            // UTF-8 cannot encode an unpaired surrogate, so the log would hold a different string from the one that was
+            // checked.
             boolean isUnpaired = Character.getType(c) == Character.SURROGATE;
             if (isUnpaired || isForbidden.test(c)) {
                 String kind = isUnpaired
@@ -36,7 +40,10 @@ final class TextRules {
         return Optional.empty();
     }
 
-    /** Checks the labels that are new or changed. One that an earlier release accepted does not block changes to the others. */
+    /**
+     * Checks the labels that are new or changed. An invalid label that an earlier release accepted does not block
+     * changes to the others.
+     */
     static Optional<String> labels(Map<String, String> before, Map<String, String> after) {
         if (size(after) > Math.max(MAX_LABELS, size(before))) {
             return Optional.of("the labels have " + size(after) + " characters in total: the maximum is " + MAX_LABELS);

@@ -1,4 +1,7 @@
-/** Does what people ask of a swarm: checks it, has managers decide, and describes how things are then. */
+/**
+ * Implements the operations on a swarm: each one validates its input, commits a command through the managers, and
+ * returns the resulting state.
+ */
 @NullMarked
 package io.dunlin.swarm.manage;
 

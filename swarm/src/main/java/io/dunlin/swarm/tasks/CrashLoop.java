@@ -9,9 +9,10 @@ import java.time.Duration;
  * Its node therefore reports the count together with the phase. Not thread-safe.
  */
 public final class CrashLoop {
-    /** A task that has run for this long is out of its loop. */
+    /** A task that has run for this long is no longer in a crash loop. */
     private static final Duration STABLE = Duration.ofMinutes(1);
 
+    /** Managers of every version recognize a crash loop by this prefix, so it must not change. */
     private static final String PREFIX = "it has failed ";
 
     private int failures;
@@ -29,7 +30,7 @@ public final class CrashLoop {
         return failures < 2 ? "" : PREFIX + failures + " times in a row; last: " + lastCause;
     }
 
-    /** Returns whether a task is running only between two crashes, as far as anyone can tell yet. */
+    /** Returns whether a running task has crashed repeatedly and has not yet run long enough to count as stable. */
     public static boolean isLooping(TaskEntry task, long nowMillis) {
         return task.phase() == TaskPhase.RUNNING
                 && task.text().startsWith(PREFIX)

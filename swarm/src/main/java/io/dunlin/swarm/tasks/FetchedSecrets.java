@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The secrets of one task. Each is fetched once, so that the task can start again while no manager is reached. Any thread. */
+/**
+ * Caches the secrets of one task. Each secret is fetched once, so that the task can restart while no manager is
+ * reachable. Thread-safe.
+ */
 final class FetchedSecrets {
     private final SwarmPart part;
     private final Map<String, byte[]> byName = new HashMap<>();
@@ -20,7 +23,7 @@ final class FetchedSecrets {
             try {
                 content = part.secret(name);
             } catch (IOException e) {
-                throw new IOException("no manager hands out secret " + name + ": " + e.getMessage(), e);
+                throw new IOException("cannot fetch secret " + name + " from a manager: " + e.getMessage(), e);
             }
             byName.put(name, content);
         }

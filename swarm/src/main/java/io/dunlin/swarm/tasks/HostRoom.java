@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What this host has for tasks: all its processors and all its memory, as Linux tells it (proc(5), meminfo). */
+/**
+ * Determines the resources that this host offers to tasks: all of its processors, and its total memory according to
+ * /proc/meminfo (proc(5)).
+ */
 public final class HostRoom {
     private static final Path MEMORY = Path.of("/proc/meminfo");
     private static final Pattern TOTAL = Pattern.compile("MemTotal:\\s+(\\d+) kB");
@@ -27,7 +30,7 @@ public final class HostRoom {
                     ? Long.parseLong(total.group(1)) * KIBI
                     : Runtime.getRuntime().maxMemory();
         } catch (IOException e) {
-            return Runtime.getRuntime().maxMemory(); // no Linux: what this program may have
+            return Runtime.getRuntime().maxMemory(); // Not Linux: fall back to the JVM's maximum heap size.
         }
     }
 }

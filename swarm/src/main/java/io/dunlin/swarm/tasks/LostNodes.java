@@ -19,25 +19,32 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The nodes that have to be held for dead: gossip misses them, and no manager hears them either. One of the two alone may be cut off, while the node's tasks do their work. It looks on a thread of
- * its own, as a look takes a moment.
+ * Detects the nodes whose tasks must be rescheduled. A node is lost only if gossip reports it down and no manager has
+ * contact with it either: one of the two signals may be a partial network failure, during which the node's tasks keep
+ * working. Runs on its own thread, because a probe blocks.
  */
 final class LostNodes implements AutoCloseable {
     private static final Duration LOOK = Duration.ofMillis(200);
 
-    /** A node that one of the two misses is looked for again after this time. */
+    /**
+     * The interval at which a node that gossip reports down is probed again once it has been found alive or lost, in
+     * nanoseconds.
+     */
     private static final long AGAIN = Duration.ofSeconds(2).toNanos();
 
-    /** Looks in a row that have to find nothing. */
+    /** The number of consecutive missed probes after which a node is lost. */
     private static final int MISSES = 6;
 
-    /** A look that all managers answer counts for so many. While one is missing, a node that lives may still be waiting for that one, so more looks are needed. */
+    /**
+     * The weight of a missed probe in which all managers took part. While a manager is unreachable, a live node may
+     * still be waiting for that manager, so more probes are needed.
+     */
     private static final int OF_ALL = 3;
 
-    /** Failed looks in a row, which a change of leader does not reach. */
+    /** The number of consecutive failed rounds before the failure is reported. A leader election causes fewer. */
     private static final int LASTING = 25;
 
-    private static final String SEARCHING = "cannot tell which nodes are down";
+    private static final String SEARCHING = "cannot determine which nodes are down";
 
     private final SwarmPart part;
     private final Host host;
@@ -46,10 +53,10 @@ final class LostNodes implements AutoCloseable {
     private final Thread thread;
     private volatile Set<String> lost = Set.of();
 
-    /** Nodes that gossip misses; on the thread. */
+    /** The probe state of each node that gossip reports down, by node id. Confined to the detector's thread. */
     private final Map<String, Search> searches = new HashMap<>();
 
-    private int failures; // on the thread
+    private int failures; // confined to the detector's thread
 
     private record Search(long at, int misses) {}
 
@@ -61,7 +68,7 @@ final class LostNodes implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("dunlin-lost-nodes").start(this::run);
     }
 
-    /** Returns their ids. */
+    /** Returns the ids of the lost nodes. */
     Set<String> now() {
         return lost;
     }
@@ -73,7 +80,7 @@ final class LostNodes implements AutoCloseable {
                 host.pause(LOOK);
             }
         } catch (InterruptedIOException e) {
-            // closed
+            // The detector was closed.
         }
     }
 
@@ -89,7 +96,7 @@ final class LostNodes implements AutoCloseable {
             failures = 0;
             troubles.clear(SEARCHING);
         } catch (IOException | RuntimeException | VirtualMachineError e) {
-            // What was found holds until the next look.
+            // The previous result stays valid until the next round.
             if (++failures >= LASTING && !Thread.currentThread().isInterrupted()) {
                 troubles.raise(SEARCHING, e);
             }
@@ -124,7 +131,10 @@ final class LostNodes implements AutoCloseable {
         }
     }
 
-    /** One that has been missed is looked for again at once, until it is clear. */
+    /**
+     * Returns whether a node is due for a probe. After a miss it is probed in every round, until it answers or counts
+     * as lost.
+     */
     private boolean isDue(String id, long now) {
         Search search = searches.get(id);
         return search == null || search.misses() > 0 && search.misses() < MISSES || now - search.at() > AGAIN;

@@ -25,18 +25,21 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Plans the tasks of all nodes while this node's manager leads: whenever something has changed that counts for them. It runs on a thread of its own. */
+/** Reconciles the tasks of all services with their desired state while this node is the Raft leader. */
 public final class Orchestrator implements AutoCloseable {
-    /** From one look to the next. A look at a state that has not changed costs next to nothing. */
+    /** The interval between two rounds. A round over an unchanged state costs almost nothing. */
     private static final Duration LOOK = Duration.ofMillis(100);
 
-    /** In a swarm without tasks. */
+    /** The interval between two rounds on a node that is not the leader. */
     private static final Duration SELDOM = Duration.ofMillis(500);
 
-    /** The time that nodes have to say what they offer, when the first service of the swarm runs tasks: otherwise the first node to answer would get them all. */
+    /**
+     * How long a new leader, or the first service with tasks, waits for all nodes to report their capacity. Without
+     * this wait the first node to report would get every task.
+     */
     private static final Duration OFFERS = Duration.ofSeconds(1);
 
-    /** A change of leader fails requests for less than this. */
+    /** Requests fail for less than this time during a leader election, so shorter outages are not reported. */
     private static final Duration ELECTION = Duration.ofSeconds(5);
 
     private static final String SCHEDULING = "cannot schedule tasks";
@@ -49,7 +52,7 @@ public final class Orchestrator implements AutoCloseable {
     private final Troubles ofServices;
     private final Thread thread;
 
-    // on the thread
+    // The following fields are confined to the orchestrator's thread.
     private TaskWatch watch;
     private Situation seen = Situation.UNKNOWN;
     private long again = Long.MAX_VALUE;
@@ -57,12 +60,16 @@ public final class Orchestrator implements AutoCloseable {
     private long lastSuccess;
     private Map<String, String> waiting = new HashMap<>();
 
-    /** What a plan was made for. */
+    /** The inputs of the latest plan. Planning is skipped while they are unchanged. */
     private record Situation(long changes, Set<String> lost, Set<String> deaf) {
         static final Situation UNKNOWN = new Situation(-1, Set.of(), Set.of());
     }
 
-    /** @param lines gets what happens, for people */
+    /**
+     * Starts the orchestrator on its own thread.
+     *
+     * @param lines receives log messages
+     */
     public Orchestrator(SwarmPart part, Host host, OverlayNode node, Consumer<String> lines) {
         this.part = part;
         this.host = host;
@@ -75,7 +82,9 @@ public final class Orchestrator implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("dunlin-task-leader").start(this::run);
     }
 
-    /** Returns one line for each current failure of the scheduler. Empty on a node that does not lead. Thread-safe. */
+    /**
+     * Returns one line for each current failure of the scheduler; empty on a node that is not the leader. Thread-safe.
+     */
     public List<String> troubles() {
         return Stream.concat(ofScheduler.all().stream(), ofServices.all().stream())
                 .toList();
@@ -87,11 +96,11 @@ public final class Orchestrator implements AutoCloseable {
                 host.pause(look() ? LOOK : SELDOM);
             }
         } catch (InterruptedIOException e) {
-            // closed
+            // The orchestrator was closed.
         }
     }
 
-    /** Returns whether this node has to look again soon. */
+    /** Runs one round. Returns whether the next round is due after the short interval. */
     private boolean look() {
         try {
             Optional<? extends Agreement> manager = part.manager();
@@ -148,14 +157,14 @@ public final class Orchestrator implements AutoCloseable {
         boolean hasTasks =
                 !step.command().begun().isEmpty() || !step.command().ended().isEmpty();
         if (hasTasks) {
-            seen = Situation.UNKNOWN; // the next step follows at once
+            seen = Situation.UNKNOWN; // Forces a new plan in the next round.
             commit(manager, step.command());
         }
         for (Map.Entry<String, String> failing : step.failing().entrySet()) {
             try {
                 takeBack(manager, failing.getKey(), failing.getValue());
             } catch (RuntimeException e) {
-                errors.put(failing.getKey(), "it cannot be rolled back: " + Troubles.describe(e));
+                errors.put(failing.getKey(), "the rollback failed: " + Troubles.describe(e));
             }
         }
         var named = new HashMap<String, String>();
@@ -165,14 +174,17 @@ public final class Orchestrator implements AutoCloseable {
         ofServices.replace(named);
     }
 
-    /** A stale plan is no failure: another one was committed meanwhile, and the next step starts from that. */
+    /**
+     * Commits a command. A stale plan is not a failure: another plan was committed in the meantime, and the next round
+     * starts from it.
+     */
     private static void commit(Agreement manager, Command command) throws IOException {
         if (manager.change(command) instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.STALE) {
             throw new IllegalStateException(refused.text());
         }
     }
 
-    /** Whether all nodes that are there have said what they offer, or had the time for it. */
+    /** Returns whether every live node has reported its capacity, or the time for that has expired. */
     private boolean haveNodesAnswered(Agreement manager, Set<String> missing) throws IOException {
         return host.nanoClock().getAsLong() - since > OFFERS.toNanos()
                 || manager.read(state -> state.nodes().stream()
@@ -189,7 +201,8 @@ public final class Orchestrator implements AutoCloseable {
         var before = service.get().settings();
         var after = ServiceTasks.takenBack(before, failing, host.clock().millis());
         if (!after.equals(before)) {
-            lines.accept("service " + service.get().name() + " goes back to what it ran before: new tasks fail");
+            lines.accept("service " + service.get().name()
+                    + " is rolled back to its previous specification: its new tasks fail");
             commit(manager, new Command.UpdateService(id, service.get().ports(), after));
         }
     }

@@ -6,7 +6,7 @@ import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskSpec;
 import java.io.IOException;
 
-/** A task as its runner gets it. */
+/** The description of a task that is passed to its runner. */
 record OrderedTask(String id, String service, int slot, TaskSpec spec, OverlayNetwork network, FetchedSecrets secrets)
         implements TaskOrder {
     private static final int LONGEST_NAME = 63;

@@ -6,12 +6,12 @@ import io.dunlin.swarm.TaskOutput;
 import java.io.IOException;
 
 /**
- * A manager asks a node what one of its tasks has printed. It travels as JSON.
+ * A manager's request to a node for the output of one of its tasks. It is sent as JSON.
  *
- * @param task its id
- * @param position of {@link TaskOutput}; empty: the last lines
- * @param lines how many, if there is no position
- * @param mostBytes of the text
+ * @param task the task's id
+ * @param position the {@link TaskOutput} position to continue from; empty to get the last lines
+ * @param lines the number of lines to return if there is no position
+ * @param mostBytes the maximum size of the returned text, in bytes
  */
 public record OutputQuestion(String task, String position, int lines, int mostBytes) {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -28,11 +28,11 @@ public record OutputQuestion(String task, String position, int lines, int mostBy
         try {
             return JSON.writeValueAsBytes(output);
         } catch (JacksonException e) {
-            throw new IllegalStateException("texts are always JSON", e);
+            throw new IllegalStateException("cannot encode a task's output as JSON", e);
         }
     }
 
-    /** Reads what the node answers. */
+    /** Parses the node's response. */
     public static TaskOutput answer(byte[] bytes) throws IOException {
         return bytes.length == 0 ? TaskOutput.NOTHING : JSON.readValue(bytes, TaskOutput.class);
     }

@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** Finds out which of a node's runners can start tasks. One that could once stays ready: an engine that restarts is no reason to move its containers. Any thread. */
+/**
+ * Tracks which of a node's runners can start tasks. A runner that was ready once stays ready, because the restart of a
+ * container engine is no reason to reschedule its containers. Thread-safe.
+ */
 final class ReadyRunners {
     private final List<TaskRunner> waiting;
     private final List<TaskRunner> ready = new CopyOnWriteArrayList<>();
@@ -25,7 +28,7 @@ final class ReadyRunners {
         return List.copyOf(ready);
     }
 
-    /** Asks the runners that wait, and returns those that have become ready. */
+    /** Polls the runners that are not ready yet, and returns those that have become ready. */
     synchronized List<TaskRunner> look() {
         var found = new ArrayList<TaskRunner>();
         for (TaskRunner runner : waiting) {
@@ -33,7 +36,7 @@ final class ReadyRunners {
             if (obstacle.isEmpty()) {
                 found.add(runner);
             } else if (said.add(runner.kind())) {
-                lines.accept("this node takes no tasks of kind " + runner.kind() + " for now: " + obstacle.get());
+                lines.accept("this node cannot run tasks of kind " + runner.kind() + " yet: " + obstacle.get());
             }
         }
         waiting.removeAll(found);

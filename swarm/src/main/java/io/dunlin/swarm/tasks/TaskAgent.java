@@ -37,15 +37,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the tasks that managers give to this node. What managers say is looked at on a thread of its own, and each task has another one. */
+/**
+ * Runs the tasks that the managers assign to this node. One thread reconciles the running tasks with the assignments,
+ * and each task has a {@link TaskSupervisor} with its own thread. {@link Orchestrator} describes the whole flow.
+ */
 public final class TaskAgent implements AutoCloseable {
-    /** Without news it looks again, as something may have failed here that does not any more. */
+    /** The interval at which the agent reconciles without new assignments, to retry whatever has failed. */
     private static final Duration LOOK = Duration.ofSeconds(5);
 
-    /** The time that managers have to hear that tasks have ended. */
+    /** How long a shutdown waits for the managers to accept this node's reports. */
     private static final Duration FAREWELL = Duration.ofSeconds(2);
 
-    /** In bytes: managers take no more than 1 MiB from a worker at once. */
+    /**
+     * The maximum size of task output in one response, in bytes. Managers accept at most 1 MiB from a worker at once.
+     */
     private static final int MOST_OUTPUT = 256 << 10;
 
     private static final String RECONCILING = "cannot reconcile this node's tasks";
@@ -60,25 +65,30 @@ public final class TaskAgent implements AutoCloseable {
     private final Troubles troubles;
     private final TaskReports reports;
 
-    /** Runners that have yet to stop the tasks left from an earlier run of the node; on the thread. */
+    /**
+     * The runners that have yet to stop the tasks left from an earlier run of the node. Confined to the agent's thread.
+     */
     private final List<TaskRunner> unswept = new ArrayList<>();
 
-    /** Why a task could not be begun, by its id, so that the managers are told once; on the thread. */
+    /**
+     * The reason why a task could not be started, by task id, so that each reason is reported once. Confined to the
+     * agent's thread.
+     */
     private final Map<String, String> refused = new HashMap<>();
 
-    private final Map<String, TaskSupervisor> kept = new HashMap<>(); // by id, under this
+    private final Map<String, TaskSupervisor> kept = new HashMap<>(); // by task id; guarded by this
     private final BlockingQueue<Assignments> last = new ArrayBlockingQueue<>(1);
     private final Consumer<Assignments> listener = this::heard;
     private final Thread thread;
-    private @Nullable List<String> offered; // on the thread
-    private boolean isClosed; // under this
+    private @Nullable List<String> offered; // confined to the agent's thread
+    private boolean isClosed; // guarded by this
 
     /**
-     * Begins to run tasks.
+     * Starts the agent.
      *
-     * @param runners one for each kind of tasks; none: the node runs no tasks, and says so
-     * @param room that its tasks may reserve
-     * @param lines gets what happens, for people
+     * @param runners one runner for each kind of task; if empty, the node reports that it runs no tasks
+     * @param room the resources that this node's tasks may reserve
+     * @param lines receives log messages
      */
     public TaskAgent(
             SwarmPart part,
@@ -101,12 +111,15 @@ public final class TaskAgent implements AutoCloseable {
         part.listen(listener);
     }
 
-    /** Returns one line for each current failure of the keeper itself. The failures of single tasks go to the managers. Thread-safe. */
+    /**
+     * Returns one line for each current failure of the agent itself. Failures of individual tasks are reported to the
+     * managers. Thread-safe.
+     */
     public List<String> troubles() {
         return troubles.all();
     }
 
-    /** Answers a manager that asks what a task has printed. */
+    /** Serves a manager's request for the output of a task. */
     private byte[] answer(byte[] asked) {
         try {
             OutputQuestion question = OutputQuestion.read(asked);
@@ -121,7 +134,8 @@ public final class TaskAgent implements AutoCloseable {
                 }
             }
         } catch (IOException | RuntimeException e) {
-            return OutputQuestion.answer(new TaskOutput("(its output cannot be read: " + e.getMessage() + ")\n", ""));
+            return OutputQuestion.answer(
+                    new TaskOutput("(cannot read the task's output: " + e.getMessage() + ")\n", ""));
         }
         return OutputQuestion.answer(TaskOutput.NOTHING);
     }
@@ -138,7 +152,7 @@ public final class TaskAgent implements AutoCloseable {
                 reconcile(Optional.ofNullable(news));
             }
         } catch (InterruptedException e) {
-            // closed
+            // The agent was closed.
         }
     }
 
@@ -146,7 +160,7 @@ public final class TaskAgent implements AutoCloseable {
         try {
             Optional<Assignments> now = news.or(part::news);
             if (part.isRemoved()) {
-                endAll(); // others have them
+                endAll(); // The tasks have been rescheduled on other nodes.
             } else if (now.isPresent() && now.get().view().tasks().isPresent()) {
                 settle(now.get().view(), now.get().view().tasks().get());
             }
@@ -170,7 +184,7 @@ public final class TaskAgent implements AutoCloseable {
         unswept.removeIf(runner -> sweep(runner, wanted));
         synchronized (this) {
             if (isClosed) {
-                return; // while this looked
+                return; // The agent was closed during the sweep.
             }
             kept.forEach((id, task) -> {
                 if (!wanted.contains(id)) {
@@ -181,7 +195,8 @@ public final class TaskAgent implements AutoCloseable {
                 if (!kept.containsKey(task.id())) {
                     if (!task.isWanted()) {
                         ready.all().forEach(runner -> forget(runner, task.id()));
-                        reports.tell(task.id(), TaskPhase.ENDED, ""); // in an earlier life of this node
+                        // The task belongs to an earlier run of this node.
+                        reports.tell(task.id(), TaskPhase.ENDED, "");
                     } else if (!task.isComplete()) {
                         begin(view, task);
                     }
@@ -191,7 +206,10 @@ public final class TaskAgent implements AutoCloseable {
         }
     }
 
-    /** A node that starts before its container engine keeps the tasks that it has, as their containers may run. */
+    /**
+     * Reports the kinds of tasks that this node can run. The kinds of its current tasks are included, so that a node
+     * that starts before its container engine keeps containers that may still be running.
+     */
     private void offer() {
         List<String> kinds = Stream.concat(
                         ready.all().stream().map(TaskRunner::kind),
@@ -205,9 +223,12 @@ public final class TaskAgent implements AutoCloseable {
         }
     }
 
-    /** Returns whether it succeeded. Tasks that are being stopped gracefully are left to their own threads. */
+    /**
+     * Stops the runner's orphaned tasks, and returns whether that succeeded. Tasks that are shutting down gracefully
+     * are left to their supervisors.
+     */
     private boolean sweep(TaskRunner runner, Set<String> wanted) {
-        String activity = "tasks of kind " + runner.kind() + " that are not wanted any more may still run";
+        String activity = "cannot stop orphaned tasks of kind " + runner.kind();
         var spared = new HashSet<>(wanted);
         synchronized (this) {
             spared.addAll(kept.keySet());
@@ -231,17 +252,18 @@ public final class TaskAgent implements AutoCloseable {
                 .map(NetworkEntry::name)
                 .findFirst());
         if (service.isEmpty() || network.isEmpty()) {
-            return; // both are being removed
+            return; // The service or its network is being removed.
         }
         try {
             TaskSpec spec = TaskSettings.read(task.run());
             refuseNul(spec);
             TaskRunner runner = Optional.ofNullable(runners.get(spec.kind()))
-                    .orElseThrow(() -> new IllegalArgumentException("this node runs no tasks of kind " + spec.kind()));
+                    .orElseThrow(() ->
+                            new IllegalArgumentException("this node has no runner for tasks of kind " + spec.kind()));
             String name = service.get().name();
             var order = new TaskSupervisor.Order(
                     task.id(), name, task.slot(), spec, ports(service.get()), new FetchedSecrets(part));
-            lines.accept("service " + name + " has a task here: " + spec);
+            lines.accept("starting a task of service " + name + ": " + spec);
             var added = new TaskSupervisor(
                     order, new TaskNetwork(networks, network.get()), runner, reports, host, () -> ended(order, runner));
             kept.put(task.id(), added);
@@ -254,7 +276,10 @@ public final class TaskAgent implements AutoCloseable {
         }
     }
 
-    /** Earlier releases accepted a NUL in a variable. The JDK and container engines refuse it with a message that repeats the value. */
+    /**
+     * Rejects a NUL in an environment variable. Earlier releases accepted one, and the JDK and container engines reject
+     * it with a message that reveals the value.
+     */
     private static void refuseNul(TaskSpec spec) {
         boolean isProcess = spec.kind().equals(TaskSpec.PROGRAM) || spec.kind().equals(TaskSpec.IMAGE);
         for (String variable : spec.environment()) {
@@ -266,7 +291,7 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     private void ended(TaskSupervisor.Order task, TaskRunner runner) {
-        lines.accept("a task of service " + task.service() + " has ended here");
+        lines.accept("a task of service " + task.service() + " has stopped on this node");
         synchronized (this) {
             kept.remove(task.id());
         }
@@ -277,11 +302,14 @@ public final class TaskAgent implements AutoCloseable {
         try {
             runner.forget(task);
         } catch (IOException | RuntimeException e) {
-            lines.accept("something is left of task " + task + ": " + e.getMessage());
+            lines.accept("cannot clean up after task " + task + ": " + e.getMessage());
         }
     }
 
-    /** The TCP ports that a task has to listen on before it can be called: those of the service, and those that published ports lead to. */
+    /**
+     * Returns the TCP ports on which a task must listen before it receives traffic: the targets of the service's ports
+     * and of its published ports.
+     */
     private static Set<Integer> ports(ServiceEntry service) {
         ServiceSpec spec = ServiceSettings.spec(service);
         var targets = new HashMap<Integer, Integer>();
@@ -300,7 +328,7 @@ public final class TaskAgent implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /** Ends all tasks of this node: its host is about to stop. Managers may run them elsewhere. */
+    /** Stops all tasks of this node before its host shuts down, so that the managers can reschedule them. */
     public void end() throws InterruptedException {
         part.ignore(listener);
         thread.interrupt();
@@ -316,7 +344,8 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     private void endTasks() throws InterruptedException {
-        reports.offer(new TaskMeans(List.of(), room)); // else managers would give it its own tasks back
+        // Otherwise the managers would reschedule the tasks on this node.
+        reports.offer(new TaskMeans(List.of(), room));
         reports.flush(FAREWELL);
         Set<TaskSupervisor> all;
         synchronized (this) {
@@ -329,7 +358,7 @@ public final class TaskAgent implements AutoCloseable {
         reports.flush(FAREWELL);
     }
 
-    /** Stops to look after tasks. They go on, and are found again. */
+    /** Stops supervising the tasks without stopping them. The next agent on this node adopts them. */
     @Override
     public void close() {
         part.ignore(listener);

@@ -15,9 +15,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reports this node's tasks, and what it offers to tasks, to the managers. Each report is repeated until they accept it; of each task only the latest state is sent. Any thread. */
+/**
+ * Reports the state of this node's tasks, and its capacity, to the managers. A report is retried until they accept it,
+ * and only the latest state of each task is sent. Thread-safe.
+ */
 final class TaskReports implements AutoCloseable {
-    /** As managers keep it. */
+    /** The maximum length of a status message, which is the length that managers store. */
     private static final int LONGEST_TEXT = 500;
 
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -32,7 +35,7 @@ final class TaskReports implements AutoCloseable {
     private final Troubles troubles;
     private final Thread thread;
 
-    // under this
+    // The following fields are guarded by this.
     private final Map<String, TaskReport> open = new LinkedHashMap<>();
     private @Nullable TaskMeans means;
     private boolean isTelling;
@@ -66,7 +69,7 @@ final class TaskReports implements AutoCloseable {
                 }
             }
         } catch (InterruptedException | IOException e) {
-            // closed
+            // The reporter was closed.
         }
     }
 
@@ -94,14 +97,15 @@ final class TaskReports implements AutoCloseable {
             troubles.clear(REPORTING);
             return true;
         } catch (IOException e) {
-            return false; // no manager or no quorum, which the node reports by itself
-        } catch (RuntimeException | VirtualMachineError e) { // also an answer that only later versions understand
+            return false; // There is no manager or no quorum, which the node reports elsewhere.
+            // This includes a response that only later versions can parse.
+        } catch (RuntimeException | VirtualMachineError e) {
             troubles.raise(REPORTING, e);
             return false;
         }
     }
 
-    /** What was not heard is told again later, unless there is something newer by then. */
+    /** Completes a send. A report that was not accepted is queued again, unless a newer one has replaced it. */
     private synchronized void told(Command command, boolean isHeard) {
         isTelling = false;
         notifyAll();
@@ -116,7 +120,7 @@ final class TaskReports implements AutoCloseable {
         }
     }
 
-    /** Waits for a moment until managers have heard everything. */
+    /** Waits until the managers have accepted all reports, or the timeout expires. */
     synchronized void flush(Duration limit) throws InterruptedException {
         long end = host.nanoClock().getAsLong() + limit.toNanos();
         long left = limit.toMillis();

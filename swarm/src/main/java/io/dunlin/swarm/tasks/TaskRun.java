@@ -22,18 +22,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * One life of a task, from its start to its end:
- *
+ * One run of a task, from its start to its exit:
  * <ol>
- *   <li>wait until it listens on the ports of its service
- *   <li>put it behind the service, and wait until its health check agrees
- *   <li>wait until it ends by itself, or is not wanted any more; meanwhile it gets its network back if that is joined anew
- *   <li>in the latter case give it no new connections, and wait for those that it has
+ *   <li>Wait until the task listens on the ports of its service.
+ *   <li>Register it as a backend of the service, and wait until its health check passes.
+ *   <li>Wait until it exits or is asked to stop. If the node rejoins the network in the meantime, reattach the task.
+ *   <li>If it was asked to stop, drain it: send it no new connections, and wait for the open ones to close.
  * </ol>
  *
- * @param ports that it has to listen on by TCP
- * @param restarts what to report about earlier failures once the task runs; empty if there is nothing
- * @param unwanted completes when the task is not wanted any more
+ * @param ports the TCP ports on which the task must listen
+ * @param restarts the message about earlier failures to report once the task runs; empty if there is none
+ * @param unwanted completes when the task is asked to stop
  */
 record TaskRun(
         OrderedTask order,
@@ -48,13 +47,13 @@ record TaskRun(
     private static final Duration SELDOM_LOOK = Duration.ofMillis(250);
     private static final Duration LOOK_AT_NETWORK = Duration.ofSeconds(2);
 
-    /** A task that takes longer says what it waits for. */
+    /** A task that takes longer to start reports what it is waiting for. */
     private static final Duration USUAL_START = Duration.ofSeconds(5);
 
-    /** A task that takes longer counts as one that fails, though it may still come. */
+    /** A task that takes longer to start is reported as failed, although it may still become ready. */
     private static final Duration LONGEST_START = Duration.ofMinutes(1);
 
-    /** The time in which all nodes hear that a task gets no new connections. */
+    /** The time that all nodes need to learn that a task is draining. */
     private static final Duration SPREAD = Duration.ofSeconds(1);
 
     /** The longest drain that a network accepts. */
@@ -63,20 +62,20 @@ record TaskRun(
     private static final int NO_SUCH_PROGRAM = 127;
 
     /**
-     * How a life ended.
+     * The result of one run.
      *
-     * @param isLast whether the task has done all that was wanted
-     * @param text for people
+     * @param isLast whether the task is finished and must not be restarted
+     * @param text a human-readable reason
      */
     record Outcome(boolean isLast, String text) {}
 
-    /** Returns when the life has ended, or is to end now. */
+    /** Blocks until the task has exited, or has been drained and must be stopped. */
     Outcome watch() throws InterruptedException, IOException {
         await(this::obstacle);
         if (!isOver()) {
             serve();
             long served = host.nanoClock().getAsLong();
-            await(() -> isHealthy(served) ? Optional.empty() : Optional.of("its health check does not agree yet"));
+            await(() -> isHealthy(served) ? Optional.empty() : Optional.of("waiting for the health check to pass"));
         }
         if (!isOver()) {
             reports.tell(order.id(), TaskPhase.RUNNING, restarts);
@@ -93,7 +92,7 @@ record TaskRun(
                     trouble = now;
                 }
             } catch (ExecutionException e) {
-                return new Outcome(false, "it cannot be watched: " + e.getCause());
+                return new Outcome(false, "cannot monitor the task: " + e.getCause());
             }
         }
         if (task.ended().isDone()) {
@@ -108,7 +107,7 @@ record TaskRun(
     }
 
     private interface Obstacle {
-        /** Empty: there is none. */
+        /** Returns what the task is still waiting for; empty if it is ready. */
         Optional<String> now() throws IOException;
     }
 
@@ -130,14 +129,14 @@ record TaskRun(
 
     private Optional<String> obstacle() throws IOException {
         if (!isAttached(network.get())) {
-            return Optional.of("it has no network yet");
+            return Optional.of("waiting for the task to attach to its network");
         }
         return task.listens(ports)
                 ? Optional.empty()
-                : Optional.of("it does not listen on TCP port "
+                : Optional.of("waiting for the task to listen on TCP port "
                         + String.join(
                                 ", ",
-                                ports.stream().map(String::valueOf).sorted().toList()) + " yet");
+                                ports.stream().map(String::valueOf).sorted().toList()));
     }
 
     private boolean isAttached(OverlayNetwork now) {
@@ -145,7 +144,10 @@ record TaskRun(
                 .anyMatch(endpoint -> endpoint.spec().name().equalsIgnoreCase(task.endpoint()));
     }
 
-    /** A network that gets other settings is left and joined anew, and knows nothing of its tasks then. Returns why the task could not return; empty if it did. */
+    /**
+     * Reattaches the task if the node has left and rejoined its network, which happens when the network's settings
+     * change. Returns why that failed; empty on success.
+     */
     private String stayInNetwork() {
         try {
             OverlayNetwork now = network.get();
@@ -157,7 +159,7 @@ record TaskRun(
             }
             return "";
         } catch (IOException | RuntimeException e) {
-            return "it cannot return to its network: " + Troubles.describe(e); // the next look tries again
+            return "cannot reattach the task to its network: " + Troubles.describe(e); // The next poll retries.
         }
     }
 
@@ -167,11 +169,10 @@ record TaskRun(
             return new Outcome(true, "exit code " + code);
         }
         boolean isMissing = code == NO_SUCH_PROGRAM && order.spec().kind().equals(TaskSpec.PROGRAM);
-        return new Outcome(
-                false, "it ended with exit code " + code + (isMissing ? ", as this node has no such program" : ""));
+        return new Outcome(false, "exited with code " + code + (isMissing ? " (program not found on this node)" : ""));
     }
 
-    // ------------------------------------------------------------------ its service
+    // ------------------------------------------------------------------ service membership
 
     private void serve() throws IOException {
         network.get().services().assign(task.endpoint(), List.of(order.service()));
@@ -184,7 +185,10 @@ record TaskRun(
                 .findFirst();
     }
 
-    /** A backend counts as healthy until its first check has failed, so nothing is believed before that has had its time. */
+    /**
+     * Returns whether the task has passed its health check. A backend counts as healthy until its first check fails, so
+     * its state is ignored until that check has had time to complete.
+     */
     private boolean isHealthy(long served) throws IOException {
         Duration first = network.get().services().status(order.service()).stream()
                 .flatMap(service -> Stream.ofNullable(service.spec().health()))
@@ -197,7 +201,10 @@ record TaskRun(
                         .isPresent();
     }
 
-    /** Lets connections end: new ones go to other tasks, once all nodes have heard of it. */
+    /**
+     * Drains the task: waits until all nodes send new connections elsewhere, and then until the open connections have
+     * closed.
+     */
     private void drain() throws InterruptedException {
         Duration grace = order.spec().stopGrace();
         if (grace.isZero()) {
@@ -206,7 +213,7 @@ record TaskRun(
         try {
             network.get().services().drain(task.endpoint(), Collections.min(List.of(grace.plus(SPREAD), MAX_DRAIN)));
         } catch (IOException | IllegalStateException | IllegalArgumentException e) {
-            return; // it was behind no service yet
+            return; // The task is not a backend of its service yet.
         }
         long end = host.nanoClock().getAsLong() + grace.toNanos();
         host.pause().sleep(grace.compareTo(SPREAD) < 0 ? grace : SPREAD);

@@ -14,15 +14,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps one task running on this node until it is not wanted any more: it lives again and again ({@link TaskRun}), with pauses that grow. It has a thread of its own. */
+/**
+ * Keeps one task running on this node until it is asked to stop. Each {@link TaskRun} that fails is followed by a
+ * restart, with exponential backoff. Runs on its own thread.
+ */
 final class TaskSupervisor {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-    /** A task that ran for so long is not one that fails again and again. */
+    /** A run that lasts longer than this resets the backoff. */
     private static final Duration GOOD_WHILE = Duration.ofSeconds(10);
 
-    /** How often a host that is about to stop tries to end a task. */
+    /** The number of attempts to stop a task while the host shuts down. */
     private static final int TRIES = 3;
 
     private final Order order;
@@ -33,24 +36,24 @@ final class TaskSupervisor {
     private final CompletableFuture<Void> unwanted = new CompletableFuture<>();
     private final Thread thread;
 
-    // under this
+    // The following fields are guarded by this.
     private boolean isStarting;
     private boolean isHostEnding;
     private boolean isComplete;
     private boolean isLetGo;
 
     /**
-     * A task that this node is to run.
+     * A task that is assigned to this node.
      *
-     * @param service its name
-     * @param ports that it has to listen on by TCP
+     * @param service the name of the task's service
+     * @param ports the TCP ports on which the task must listen
      */
     record Order(String id, String service, int slot, TaskSpec spec, Set<Integer> ports, FetchedSecrets secrets) {}
 
     /**
-     * Describes a task. Nothing happens before {@link #start}.
+     * Creates the supervisor, which does nothing before {@link #start}.
      *
-     * @param after runs when nothing is left of the task
+     * @param after runs once the task has stopped and has been cleaned up
      */
     TaskSupervisor(
             Order order, TaskNetwork network, TaskRunner runner, TaskReports reports, Host host, Runnable after) {
@@ -74,7 +77,7 @@ final class TaskSupervisor {
         thread.start();
     }
 
-    /** The task is not wanted any more. Returns at once. */
+    /** Asks the task to stop, without waiting for it. */
     void end() {
         synchronized (this) {
             if (unwanted.complete(null) && !(isComplete && isHostEnding)) {
@@ -86,7 +89,10 @@ final class TaskSupervisor {
         }
     }
 
-    /** The host is about to stop. What has ended by itself is not to run elsewhere. */
+    /**
+     * Stops the task because the host shuts down. A completed task stays complete, so that it is not run again on
+     * another node.
+     */
     void endWithHost() {
         synchronized (this) {
             isHostEnding = true;
@@ -94,7 +100,7 @@ final class TaskSupervisor {
         end();
     }
 
-    /** Stops to look after the task, which goes on. */
+    /** Stops supervising the task, which keeps running. */
     void letGo() {
         synchronized (this) {
             isLetGo = true;
@@ -114,9 +120,9 @@ final class TaskSupervisor {
         return isLetGo;
     }
 
-    // ------------------------------------------------------------------ on its own thread
+    // ------------------------------------------------------------------ the supervisor's thread
 
-    /** Returns whether the task has ended for good. */
+    /** Supervises the task. Returns whether it has stopped permanently and can be forgotten. */
     private boolean run() {
         Duration pause = FIRST_PAUSE;
         var crashes = new CrashLoop();
@@ -139,9 +145,7 @@ final class TaskSupervisor {
                 boolean wasGood = host.nanoClock().getAsLong() - begin > GOOD_WHILE.toNanos();
                 pause = wasGood ? FIRST_PAUSE : pause;
                 reports.tell(
-                        order.id(),
-                        TaskPhase.FAILED,
-                        outcome.text() + "; it starts again after " + pause.toMillis() + " ms");
+                        order.id(), TaskPhase.FAILED, outcome.text() + "; restarting in " + pause.toMillis() + " ms");
                 waitUntilUnwanted(pause);
                 Duration next = pause.multipliedBy(2);
                 pause = next.compareTo(LONGEST_PAUSE) < 0 ? next : LONGEST_PAUSE;
@@ -150,9 +154,9 @@ final class TaskSupervisor {
             reports.tell(order.id(), TaskPhase.ENDED, "");
             return true;
         } catch (InterruptedException e) {
-            return false; // it is let go, or could not be ended
+            return false; // The task was released, or could not be stopped.
         } catch (ExecutionException e) {
-            throw new IllegalStateException("nobody completes it so", e);
+            throw new IllegalStateException("the stop request never completes exceptionally", e);
         }
     }
 
@@ -165,11 +169,11 @@ final class TaskSupervisor {
         try {
             unwanted.get(longest.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            // still wanted
+            // The delay has passed without a stop request.
         }
     }
 
-    /** Returns when nothing is left of this life. */
+    /** Runs the task once, and returns after that run has been stopped and cleaned up. */
     private TaskRun.Outcome liveOnce(String restarts) throws InterruptedException {
         reports.tell(order.id(), TaskPhase.STARTING, "");
         @Nullable RunningTask task = null;
@@ -192,7 +196,7 @@ final class TaskSupervisor {
     private RunningTask start(OrderedTask ordered) throws IOException, InterruptedException {
         synchronized (this) {
             if (unwanted.isDone()) {
-                throw new IOException("it is not wanted any more");
+                throw new IOException("the task was stopped before it started");
             }
             isStarting = true;
         }
@@ -202,18 +206,22 @@ final class TaskSupervisor {
             if (isLetGo()) {
                 throw e;
             }
-            throw new IOException("it was not wanted any more", e);
+            throw new IOException("the task was stopped while it was starting", e);
         } finally {
             synchronized (this) {
                 isStarting = false;
                 if (!isLetGo) {
-                    var _ = Thread.interrupted(); // by end(), which is known by now
+                    // Clears the interrupt of a stop request, which has been recorded by now.
+                    var _ = Thread.interrupted();
                 }
             }
         }
     }
 
-    /** Ends a task for sure: managers run it elsewhere once they hear that it has ended. */
+    /**
+     * Stops a task, and retries until that succeeds: once the managers learn that it has stopped, they start it
+     * elsewhere.
+     */
     private void end(RunningTask task) throws InterruptedException {
         for (int tries = 1; ; tries++) {
             try {
@@ -221,12 +229,12 @@ final class TaskSupervisor {
                 return;
             } catch (IOException | RuntimeException e) {
                 if (isLetGo() || isHostEnding() && tries >= TRIES) {
-                    throw new InterruptedException("it runs on");
+                    throw new InterruptedException("the task is still running");
                 }
                 reports.tell(
                         order.id(),
                         unwanted.isDone() ? TaskPhase.ENDING : TaskPhase.FAILED,
-                        "it cannot be ended: " + e.getMessage());
+                        "cannot stop the task: " + e.getMessage());
                 host.pause().sleep(FIRST_PAUSE);
             }
         }

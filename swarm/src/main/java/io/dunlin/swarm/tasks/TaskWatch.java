@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** For how long the manager that leads has seen tasks as they are, by its own clock. For one thread. */
+/** Measures how long each task has been in its current state, on the leader's monotonic clock. Not thread-safe. */
 final class TaskWatch {
-    /** The time in which a node that is there says that it has heard of a task. */
+    /** The time within which a live node must acknowledge an assignment or a stop request, in nanoseconds. */
     private static final long HEARD = Duration.ofSeconds(30).toNanos();
 
     private final LongSupplier nanoClock;
@@ -23,7 +23,7 @@ final class TaskWatch {
             return phase == task.phase() && isWanted == task.isWanted();
         }
 
-        /** Whether the node has still to answer what managers told it. */
+        /** Returns whether the node has yet to acknowledge the assignment or the stop request. */
         boolean isOpen() {
             return phase == TaskPhase.ASSIGNED || !isWanted && phase != TaskPhase.ENDING;
         }
@@ -44,7 +44,7 @@ final class TaskWatch {
         }
     }
 
-    /** Returns the ids of nodes that do not say that they have heard of their tasks. */
+    /** Returns the ids of the nodes that have not acknowledged an assignment or a stop request in time. */
     Set<String> deafNodes() {
         long time = nanoClock.getAsLong();
         return tasks.values().stream()
@@ -53,7 +53,7 @@ final class TaskWatch {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns for how long tasks have run, by their ids. */
+    /** Returns how long each running task has been running, by task id. */
     Map<String, Duration> running() {
         long time = nanoClock.getAsLong();
         return tasks.entrySet().stream()
