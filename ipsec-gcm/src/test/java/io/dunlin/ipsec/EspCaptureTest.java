@@ -21,9 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What Linux 6.1 sent: VXLAN in ESP with AES-GCM in UDP (esp-in-udp.pcap), without extended sequence numbers, with them, and over the end of their
- * lower half. Its IV is the sequence number with a constant XORed into it. What each packet held (esp-in-udp.txt) was opened by a program that shares
- * nothing with us, Python's cryptography, after RFC 4303 and RFC 4106.
+ * Decrypts a capture from Linux 6.1 (esp-in-udp.pcap) of VXLAN in UDP-encapsulated ESP with AES-GCM. It covers 32-bit
+ * sequence numbers, extended sequence numbers, and a wrap of the low half. Linux's IV is the sequence number XOR a
+ * constant. The expected plaintexts (esp-in-udp.txt) were decrypted independently with Python's cryptography package,
+ * following RFC 4303 and RFC 4106.
  */
 class EspCaptureTest {
     private static final int UDP = 17;
@@ -32,7 +33,7 @@ class EspCaptureTest {
     private static final int ETHERNET = 14;
     private static final int OUTER = 20 + 8;
 
-    /** A line of the capture's keys. */
+    /** The security associations used in the capture. */
     private enum Known {
         A(0x2001, -1, "202122232425262728292a2b2c2d2e2fa4a5a6a7"),
         B(0x1002, -1, "101112131415161718191a1b1c1d1e1f94959697"),
@@ -87,7 +88,7 @@ class EspCaptureTest {
         openers.values().forEach(EspOpen::close);
     }
 
-    /** One that knows what came before the capture: the sequence number's upper half. */
+    /** Returns a decryptor initialized with the high half of the sequence number at the start of the capture. */
     private static EspOpen opening(AeadEngine engine, Spi spi, Memory first) {
         Known known = Stream.of(Known.values())
                 .filter(each -> each.spi == spi.value())
@@ -98,7 +99,7 @@ class EspCaptureTest {
         return new EspOpen(new InboundSa(spi, known.key(), known.isExtended(), false, sequence, 4032), engine);
     }
 
-    /** Payloads in hexadecimal digits: UDP, VXLAN, Ethernet and so on. */
+    /** Returns the expected payloads in hexadecimal, starting with the UDP header. */
     private static List<String> expected() throws IOException {
         try (var in = EspCaptureTest.class.getResourceAsStream("esp-in-udp.txt")) {
             return new String(in.readAllBytes(), US_ASCII).lines().toList();

@@ -13,8 +13,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Opens whatever comes. The engine takes any tag for right: what lies behind the authentication is to hold by itself, as a peer that has the key
- * may be hostile, too.
+ * Decrypts arbitrary packets with an engine that accepts every tag. The parsing after authentication must be safe by
+ * itself, because a peer that has the key may also be hostile.
  */
 class EspOpenFuzzTest {
     private static final int UDP = 17;
@@ -30,7 +30,7 @@ class EspOpenFuzzTest {
                         new EspOpen(new InboundSa(new Spi(256), key, isExtended, isIvSequence, 64), new Trusting())) {
             while (data.remainingBytes() > 0) {
                 byte[] packet = data.consumeBytes(data.consumeInt(0, 200));
-                // exactly as long as the packet, so that a byte too far is an exception
+                // Size the memory exactly, so that reading one byte too far throws.
                 Memory memory = Memory.of(arena.allocate(BEFORE + packet.length));
                 memory.put(BEFORE, packet);
                 int payload = opening.open(memory, BEFORE, packet.length, UDP);
@@ -40,7 +40,7 @@ class EspOpenFuzzTest {
         }
     }
 
-    /** An engine without cryptography. */
+    /** An engine that does no cryptography. */
     private static final class Trusting implements AeadEngine {
         @Override
         public String name() {

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Programs that we did not write read what we seal, and we what they seal: tshark, and scapy, which also knows extended sequence numbers. Skipped,
- * with a reason, where they are missing (Debian: tshark, python3-scapy).
+ * Tests interoperation with independent ESP implementations: tshark, and scapy, which also supports extended sequence
+ * numbers. Skipped with a reason if they are not installed (Debian: tshark, python3-scapy).
  */
 class EspReadersLiveTest {
     private static final int UDP = 17;
@@ -36,7 +36,7 @@ class EspReadersLiveTest {
     private static final String NOT_EXTENDED = "-";
     private static final int PACKETS = 24;
 
-    /** Debian's modules are Debian's Python's. */
+    /** Debian's Python packages are installed for the system interpreter. */
     private static final String PYTHON = "/usr/bin/python3";
 
     private static final int VXLAN_AND_ETHERNET = 8 + 14;
@@ -113,7 +113,7 @@ class EspReadersLiveTest {
                         .toList());
     }
 
-    /** UDP datagrams to port 4789 with VXLAN, of many lengths, so that there is padding of each. */
+    /** Returns VXLAN datagrams for UDP port 4789, with lengths that cover every padding size. */
     private static List<byte[]> payloads() {
         return IntStream.range(0, PACKETS)
                 .mapToObj(i -> {
@@ -166,7 +166,7 @@ class EspReadersLiveTest {
         return packets.stream().map(HexFormat.of()::formatHex).toList();
     }
 
-    /** In Ethernet, IP and UDP on port 4500. */
+    /** Returns a pcap file with the packets wrapped in Ethernet, IP and UDP on port 4500. */
     private static byte[] pcap(List<byte[]> packets, IpAddress from, IpAddress to) {
         int most = packets.stream().mapToInt(packet -> 78 + packet.length).sum();
         var file = ByteBuffer.allocate(24 + most);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@link EspSeal} and {@link EspOpen}, with each other. That others understand it is the business of {@link EspCaptureTest}. */
+/** Tests {@link EspSeal} and {@link EspOpen} against each other. {@link EspCaptureTest} covers interoperation. */
 class EspTest {
     private static final AeadEngine ENGINE = AeadEngines.find(System::nanoTime).fastest();
     private static final Spi SPI = new Spi(0x8000_0001);
@@ -58,7 +58,7 @@ class EspTest {
         return opening;
     }
 
-    /** A packet whose payload is the numbers from 0 on. */
+    /** Returns an encrypted packet whose payload bytes count up from 0. */
     private Memory sealed(EspSeal seal, long sequence, int payload) {
         int length = EspSeal.sealedLength(payload);
         Memory memory = Memory.of(arena.allocate(AT + length));
@@ -111,7 +111,7 @@ class EspTest {
         }
     }
 
-    /** As keys that a person configured may be. */
+    /** Manually configured keys can be reused across runs. */
     @Test
     void aKeyThatIsUsedAgainMeetsOtherIvsAndIsOpenedAllTheSame() {
         var ivs = new HashSet<Long>();
@@ -134,7 +134,7 @@ class EspTest {
         EspOpen opening = open(1, true, true);
         Memory packet = sealed(seal, seal.take(1), 50);
         Memory copy = Memory.of(arena.allocate(packet.size()));
-        // but the SPI, by which the receiver chose the association: it is authenticated as the association has it
+        // Skip the SPI: it selects the association, and the association's own copy is authenticated.
         for (int at = AT + EspHeader.SEQUENCE; at < packet.size(); at++) {
             for (int bit = 0; bit < 8; bit++) {
                 packet.copyTo(copy, 0, 0, packet.size());

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ExtendedSequenceTest {
     private static final int SIZE = 4032;
 
-    /** Whatever lies in the window, or up to 2^32 − size above it, is found from its lower half. */
+    /** Any number in the window, or up to 2^32 − size above it, is reconstructed from its low half. */
     @Property(tries = 2000)
     void findsTheNumberFromItsLowerHalf(
             @ForAll("highest") long highest,
@@ -37,11 +37,11 @@ class ExtendedSequenceTest {
     @ParameterizedTest
     @CsvSource({
         "1, 0, 1",
-        "ffffffff, 0, 0", // would lie before the first
+        "ffffffff, 0, 0", // would precede the first number
         "ffffffff, fffffffe, ffffffff",
         "0, ffffffff, 100000000",
-        "ffffffff, 100000000, ffffffff", // in the window, before the step
-        "fffff03f, 100000000, 1fffff03f", // too old for it, so of the next 2^32
+        "ffffffff, 100000000, ffffffff", // in the window, before the wrap
+        "fffff03f, 100000000, 1fffff03f", // too old for the window, so it belongs to the next 2^32 numbers
     })
     void stepsOverTheLowerHalfsEnd(String low, String highest, String sequence) {
         assertThat(Long.toHexString(ExtendedSequence.of(

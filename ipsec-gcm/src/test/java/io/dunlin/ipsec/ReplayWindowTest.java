@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplayWindowTest {
-    /** All numbers that came, and the highest: what the window keeps a part of. */
+    /** A reference model that stores every received number and the highest one. */
     private static final class Model {
         private final Set<Long> came = new HashSet<>();
         private final long first;
@@ -71,7 +71,7 @@ class ReplayWindowTest {
                 Tuple.of(1, Arbitraries.longs().between((1L << 32) - 5000, (1L << 32) + 5000)));
     }
 
-    /** From the highest so far: mostly near it, on both sides, now and then far away. */
+    /** Generates offsets from the highest number: mostly small in either direction, and occasionally large. */
     @Provide
     Arbitrary<List<Long>> steps() {
         return Arbitraries.frequencyOf(

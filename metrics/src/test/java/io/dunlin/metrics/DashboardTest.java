@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The panels of the Grafana dashboard ask for what a node gives. */
+/** Checks that the Grafana dashboard queries only metrics and labels that a node exports. */
 class DashboardTest {
     private static final Path DASHBOARD = Path.of("..", "dashboards", "dunlin.json");
 
-    /** What Prometheus adds to each series. */
+    /** The labels that Prometheus adds to every series. */
     private static final List<String> OF_SCRAPING = List.of("instance", "job");
 
     private static final Pattern NAME = Pattern.compile("\\b(?:dunlin|jvm|process)_\\w+");
@@ -51,7 +51,7 @@ class DashboardTest {
         return Stream.iterate(0, i -> i < list.size(), i -> i + 1).map(list::get);
     }
 
-    /** The labels of each series by its name. */
+    /** Returns the label names for each series name. */
     private static Map<String, List<String>> meters() {
         var meters = new HashMap<String, List<String>>();
         Stream.of(NodeMeters.ALL, ProcessMeters.ALL)
@@ -62,7 +62,7 @@ class DashboardTest {
         return meters;
     }
 
-    /** What the pattern's groups match, where it has any; commas separate. */
+    /** Returns all matches of the pattern or, if it has groups, the comma-separated items that they capture. */
     private static Set<String> found(Pattern pattern, String text) {
         return pattern.matcher(text)
                 .results()

@@ -17,7 +17,10 @@ import io.dunlin.testkit.Transport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Nodes host1 and host2 on addresses that no other test run has: an encrypted network backend, and its service web with one backend on each. */
+/**
+ * The nodes host1 and host2, on addresses unique to this test run. They share the encrypted network "backend" and its
+ * service "web", which has one backend on each node.
+ */
 record ExampleNodes(OverlayNode first, OverlayNode second) implements AutoCloseable {
     private static final long PID = ProcessHandle.current().pid();
 
@@ -76,7 +79,7 @@ record ExampleNodes(OverlayNode first, OverlayNode second) implements AutoClosea
                         == 2;
     }
 
-    /** Has web.1 send a UDP packet of 100 bytes to an address of the network. */
+    /** Sends a 100-byte UDP packet from web.1 to an address in the network. */
     void send(String to) {
         byte[] packet = Ipv4Packet.of("10.0.0.2", to)
                 .carrying(Transport.udp(1, 2, Frames.payload(72)))

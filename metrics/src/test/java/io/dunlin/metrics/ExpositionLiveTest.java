@@ -13,14 +13,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What two nodes measure, as the parsers of Prometheus' own Python library read it (Debian's python3-prometheus-client). */
+/** Parses the metrics of two nodes with the official Prometheus Python client (Debian: python3-prometheus-client). */
 class ExpositionLiveTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
-    /** Debian's own, for which the package is: another python3 may come before it in PATH. */
+    /** The system interpreter, for which Debian installs the package. Another python3 may precede it in PATH. */
     private static final String PYTHON = "/usr/bin/python3";
 
-    /** Prints each series as the parser understood it. */
+    /** A script that prints each parsed series. */
     private static final String READER = """
         import sys
         from prometheus_client.openmetrics.parser import text_string_to_metric_families as openmetrics

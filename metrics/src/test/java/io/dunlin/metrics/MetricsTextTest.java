@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The two formats differ where their specifications do. */
+/** Checks that the two text formats differ as their specifications require. */
 class MetricsTextTest {
     private static final Meter<Object> BYTES =
             Meter.counter("sent_bytes", "bytes", "Bytes \"sent\".", List.of("network"), (_, _) -> {});

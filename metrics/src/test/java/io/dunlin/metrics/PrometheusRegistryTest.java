@@ -10,7 +10,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** A dashboard works for both: Micrometer's registry for Prometheus gives the meters the names that the program's own text has. */
+/**
+ * Checks that Micrometer's Prometheus registry uses the same metric names as {@link Exposition}, so that one dashboard
+ * works for both.
+ */
 class PrometheusRegistryTest {
     private static final Pattern SERIES = Pattern.compile("(?m)^dunlin_\\w+");
 

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class SocketDropsTest {
-    /** Of a Linux 6.12 on x86-64; the last columns of the second and third line are made up. */
+    /** Sample output from Linux 6.12 on x86-64. The drop counts in the second and third lines are invented. */
     private static final String UDP = """
            sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode ref pointer drops
          8765: 0127A8C0:12B5 00000000:0000 07 00000000:00000000 00:00000000 00000000     0        0 2187 2 000000003f8cd3b8 7

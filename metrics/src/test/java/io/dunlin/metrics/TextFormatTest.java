@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TextFormatTest {
     @Test
     void choosesWhatTheClientLikesBest() {
-        // as Prometheus 2.42 and 3 ask
+        // the Accept headers of Prometheus 2.42 and 3
         assertThat(TextFormat.accepted(
                         "application/openmetrics-text;version=1.0.0,application/openmetrics-text;version=0.0.1;q=0.75,"
                                 + "text/plain;version=0.0.4;q=0.5,*/*;q=0.1"))

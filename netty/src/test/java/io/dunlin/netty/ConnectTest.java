@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Channels find each other by name, or say as Netty's own do why not. */
+/** Checks that channels connect by name, and report failures as Netty's own channels do. */
 class ConnectTest {
     private static final int CONNECTIONS = 3000;
     private static final int AT_A_TIME = 100;

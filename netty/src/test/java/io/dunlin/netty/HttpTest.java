@@ -28,12 +28,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** Netty's HTTP server and client, unchanged, between two endpoints. */
+/** Runs Netty's unmodified HTTP server and client between two endpoints. */
 class HttpTest {
     private static final int MOST_BYTES = 1 << 26;
     private static final int REQUESTS = 5;
 
-    /** Answers with the request's body. */
+    /** Responds with the request's body. */
     private static final class Echo extends SimpleChannelInboundHandler<FullHttpRequest> {
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
@@ -49,7 +49,7 @@ class HttpTest {
         }
     }
 
-    /** Hands the answers' bodies to the test. */
+    /** Passes response bodies to the test. */
     private static final class Answers extends SimpleChannelInboundHandler<FullHttpResponse> {
         private final BlockingQueue<byte[]> bodies = new LinkedBlockingQueue<>();
 

@@ -11,20 +11,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what a channel hears, for the test's thread to wait for. */
+/** Records a channel's inbound events, so that the test thread can wait for them. */
 final class Inbox extends SimpleChannelInboundHandler<ByteBuf> {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
-    /** The channel, from when it is active. */
+    /** Completed with the channel when it becomes active. */
     final CompletableFuture<Channel> channel = new CompletableFuture<>();
 
-    /** Sizes of the pieces in which data came. */
+    /** The size of each buffer received. */
     final BlockingQueue<Integer> pieces = new LinkedBlockingQueue<>();
 
     /** User events and failures. */
     final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
 
-    /** All data, when the channel is closed. */
+    /** Completed with all received data when the channel is closed. */
     final CompletableFuture<byte[]> all = new CompletableFuture<>();
 
     @Override

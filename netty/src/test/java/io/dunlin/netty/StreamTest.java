@@ -25,9 +25,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What goes through a connection, what holds it up, and how each direction ends. */
+/** Tests data transfer, backpressure and the shutdown of each direction. */
 class StreamTest {
-    /** More than the buffers of both sides hold. */
+    /** More bytes than the buffers of both sides can hold. */
     private static final int LARGE = 8_000_000;
 
     private final Inbox served = new Inbox();
@@ -80,7 +80,7 @@ class StreamTest {
         var accepted = served.channel.get();
         accepted.read();
         assertThat(served.pieces.take()).isPositive();
-        accepted.eventLoop().submit(() -> {}).sync(); // one read is one piece
+        accepted.eventLoop().submit(() -> {}).sync(); // one read delivers one buffer
         assertThat(served.pieces).isEmpty();
         assertThat(written.isDone()).isFalse();
 

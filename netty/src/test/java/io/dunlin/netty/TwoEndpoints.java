@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The endpoints {@code app}, which dials, and {@code web}, which listens. Each has event loops of its own. */
+/** A client endpoint {@code app} and a server endpoint {@code web}, each with its own event loops. */
 record TwoEndpoints(
         List<OverlayNode> nodes, Endpoint app, Endpoint web, EventLoopGroup appLoops, EventLoopGroup webLoops)
         implements AutoCloseable {
@@ -61,7 +61,7 @@ record TwoEndpoints(
         return new MultiThreadIoEventLoopGroup(2, OverlayIoHandler.newFactory(endpoint.socketHost()));
     }
 
-    /** Dials from {@code app}. */
+    /** Returns a bootstrap that connects from {@code app}. */
     Bootstrap client(ChannelHandler... handlers) {
         return new Bootstrap()
                 .group(appLoops)
@@ -70,7 +70,7 @@ record TwoEndpoints(
                 .handler(pipeline(() -> List.of(handlers)));
     }
 
-    /** Listens at {@code web}. */
+    /** Returns a bootstrap that listens on {@code web}. */
     ServerBootstrap server(Supplier<List<ChannelHandler>> handlers) {
         return new ServerBootstrap()
                 .group(webLoops)

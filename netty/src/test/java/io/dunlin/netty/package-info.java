@@ -1,4 +1,4 @@
-/** Netty's own codecs on the channels of this package, and the contract that Netty's channels keep. */
+/** Runs Netty's own codecs on this package's channels, and checks the contract of Netty channels. */
 @NullMarked
 package io.dunlin.netty;
 

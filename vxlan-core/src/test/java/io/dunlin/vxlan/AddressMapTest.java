@@ -60,7 +60,10 @@ class AddressMapTest {
         assertThat(values).containsExactlyInAnyOrderElementsOf(model.values());
     }
 
-    /** Few keys that meet often; keys that share a slot, so that probing and removal from its middle happen; of one subnet; anywhere. */
+    /**
+     * Generates edits with four kinds of keys: a few that recur often, keys that collide (to exercise probing and
+     * removal), keys in one subnet, and arbitrary keys.
+     */
     @Provide
     Arbitrary<List<List<Change>>> edits() {
         Arbitrary<Key> few = Combinators.combine(
@@ -80,7 +83,10 @@ class AddressMapTest {
         return change.list().ofMaxSize(300).list().ofMaxSize(8);
     }
 
-    /** The upper half of a key (scope 0, low below 64) with that hash: the map's hash, undone step by step. */
+    /**
+     * Inverts the map's hash function: returns the high half of a key (scope 0, low half below 64) that has the given
+     * hash.
+     */
     private static long highWithHash(long hash) {
         long x = hash ^ hash >>> 29 ^ hash >>> 58;
         x *= inverse(LAST_FACTOR);
@@ -88,7 +94,7 @@ class AddressMapTest {
         return Long.rotateRight(x, 31) * inverse(HIGH_FACTOR);
     }
 
-    /** The number that multiplied by {@code odd} gives 1 modulo 2^64 (Newton). */
+    /** Returns the multiplicative inverse of {@code odd} modulo 2^64, using Newton's method. */
     private static long inverse(long odd) {
         long inverse = odd;
         for (int i = 0; i < 6; i++) {
@@ -126,7 +132,7 @@ class AddressMapTest {
 
     @Test
     void removesFromTheMiddleOfARunThatWrapsAroundThePageEnd() {
-        // Slots 254, 255, 0, 1, 2: five keys whose home is slot 254, and one at home in slot 0 that was pushed on.
+        // Five keys with home slot 254 occupy slots 254, 255, 0, 1 and 2, and displace a key whose home slot is 0.
         var keys = new ArrayList<Long>();
         for (long n = 1; n <= 5; n++) {
             keys.add(highWithHash(n << 20 | 254));
@@ -162,7 +168,7 @@ class AddressMapTest {
 
     @Test
     void keepsNeighboursInOrderAsTheyComeAndGo() {
-        // all 64 of a slot, put from the middle outwards and removed from both ends
+        // Insert all 64 addresses of a block from the middle outwards, then remove them from both ends.
         AddressMap<Long> map = AddressMap.empty();
         for (long n = 0; n < 64; n++) {
             var edit = map.edit();

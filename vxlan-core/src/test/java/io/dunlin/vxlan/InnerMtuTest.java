@@ -18,7 +18,7 @@ class InnerMtuTest {
         assertThat(InnerMtu.of(9000, true, false)).isEqualTo(8950);
     }
 
-    /** 1408 is what was found for a Linux peer. */
+    /** The value 1408 was observed with a Linux peer. */
     @Test
     void encryptionTakesWhatItNeedsAndNotAByteMore() {
         assertThat(InnerMtu.of(1500, true, true)).isEqualTo(1408);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the contract of {@link Aead} says, for each engine; Bouncy Castle's answers are the right ones. */
+/** Tests the contract of {@link Aead} for each engine, with Bouncy Castle as the reference. */
 class AeadTest {
     private static final int CASES = 1_000_000;
     private static final int CASES_OF_A_KEY = 32;
@@ -31,7 +31,10 @@ class AeadTest {
         return engine.name().startsWith("Bouncy");
     }
 
-    /** The right answer is computed once for all engines, and a key is good for some cases: what takes its time is Bouncy Castle. */
+    /**
+     * Bouncy Castle dominates the run time, so each expected result is computed once for all engines, and each key is
+     * reused for several cases.
+     */
     @Test
     void agreeWithBouncyCastleInAMillionCases() {
         AeadEngine oracle = engines().filter(AeadTest::isOracle).findFirst().orElseThrow();
@@ -56,7 +59,7 @@ class AeadTest {
         }
     }
 
-    /** Something to seal, and what it is when it is sealed. */
+    /** A plaintext and its expected ciphertext. */
     private record Case(int number, int length, Memory beside, int aad, Memory text, Memory sealed, Memory work) {
         static Case of(Arena arena, SplittableRandom random, int number, Aead oracle) {
             int length = random.nextInt(number % 16 == 0 ? MOST : 100);
@@ -68,7 +71,7 @@ class AeadTest {
             return new Case(number, length, beside, aad, text, sealed, Memory.of(arena.allocate(2L * text.size())));
         }
 
-        /** Where the text is, to behind it, or to before it: right beside it, and the text stays as it is. */
+        /** Encrypts in place, or directly before or after the plaintext, which must then remain unchanged. */
         void check(AeadEngine engine, Aead ours) {
             int sealedLength = length + Aead.TAG_LENGTH;
             int from = number % 3 == 2 ? AT + sealedLength : AT;
@@ -133,11 +136,12 @@ class AeadTest {
             try (Aead aead = engine.withKey(arena.allocate(16))) {
                 Memory beside = Memory.of(arena.allocate(Aead.AAD + 8));
                 Memory memory = Memory.of(arena.allocate(100));
-                assertThatThrownBy(() -> aead.seal(memory, 0, 85, 0, beside, 8)) // no room for the tag
+                assertThatThrownBy(() -> aead.seal(memory, 0, 85, 0, beside, 8)) // no space for the tag
                         .isInstanceOf(IndexOutOfBoundsException.class);
                 assertThatThrownBy(() -> aead.seal(memory, 93, 8, 0, beside, 8))
                         .isInstanceOf(IndexOutOfBoundsException.class);
-                assertThatThrownBy(() -> aead.seal(memory, 0, 8, 77, beside, 8)) // no room for the tag there
+                // no space for the tag at the destination
+                assertThatThrownBy(() -> aead.seal(memory, 0, 8, 77, beside, 8))
                         .isInstanceOf(IndexOutOfBoundsException.class);
                 assertThatThrownBy(() -> aead.seal(memory, 0, -1, 0, beside, 8))
                         .isInstanceOf(IndexOutOfBoundsException.class);
@@ -168,7 +172,7 @@ class AeadTest {
             }
             assertThat(memory.toArray()).containsOnly(0);
             aead.seal(memory, 60, 20, 60 - 20 - Aead.TAG_LENGTH, beside, 8);
-            beside.u8(Aead.NONCE, 1); // some engines notice a nonce that comes twice
+            beside.u8(Aead.NONCE, 1); // some engines reject a repeated nonce
             aead.seal(memory, 60, 20, 60 + 20, beside, 8);
             assertThat(memory.toArray(60, 20)).containsOnly(0);
         }

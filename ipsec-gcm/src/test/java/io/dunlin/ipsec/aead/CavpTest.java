@@ -18,11 +18,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each engine against NIST's vectors (CAVP, CAVS 14.0, gcmtestvectors): those with nonces of 96 and tags of 128 bits, eight for each length of
- * text and additional data.
+ * Tests each engine against the NIST vectors (CAVP, CAVS 14.0, gcmtestvectors) with 96-bit nonces and 128-bit tags,
+ * using eight vectors for each combination of plaintext and additional data lengths.
  */
 class CavpTest {
-    /** Of one file: an engine computes all of it. */
+    /** One engine with one file of vectors. */
     record Case(AeadEngine engine, String file, boolean encrypts) {
         @Override
         public String toString() {
@@ -58,7 +58,7 @@ class CavpTest {
                                         .count());
     }
 
-    /** Whether the vector's tag was right, as it should be or not. */
+    /** Checks one vector and returns whether its tag was valid. */
     private static boolean check(Case each, Map<String, String> vector) {
         byte[] text = bytes(vector, "PT");
         byte[] sealed = HexFormat.of().parseHex(vector.getOrDefault("CT", "") + vector.getOrDefault("Tag", ""));
@@ -90,7 +90,7 @@ class CavpTest {
         return HexFormat.of().parseHex(vector.getOrDefault(name, ""));
     }
 
-    /** Vectors as they stand there: lines of {@code name = value} after a line that begins with Count. */
+    /** Parses a vector file, in which each vector is a Count line followed by {@code name = value} lines. */
     private static List<Map<String, String>> read(String file) {
         try (var in = CavpTest.class.getResourceAsStream(file)) {
             var vectors = new ArrayList<Map<String, String>>();

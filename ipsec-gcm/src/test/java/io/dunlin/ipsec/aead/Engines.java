@@ -2,7 +2,7 @@ package io.dunlin.ipsec.aead;
 
 import java.util.List;
 
-/** The engines that tests of this machine use: all that it has. Which are missing is the business of {@code AeadEnginesTest}. */
+/** All engines that are available on this machine. {@link AeadTest} checks the reporting of missing engines. */
 final class Engines {
     private static final List<AeadEngine> ALL = AeadEngines.find(System::nanoTime).tested().stream()
             .map(AeadEngines.Tested::engine)

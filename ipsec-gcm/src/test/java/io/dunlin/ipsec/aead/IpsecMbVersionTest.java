@@ -36,7 +36,7 @@ class IpsecMbVersionTest {
                 .isEqualTo(overlooks);
     }
 
-    /** Proves that {@link AeadTest} had that version in the same run. */
+    /** Confirms that {@link AeadTest} used the requested version in the same run. */
     @Test
     @EnabledIfSystemProperty(
             named = "ipsec-mb",

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A disk whose power fails after so many steps. What was not synced may then be there wholly, in part, or not at all; a name that was moved may
- * be moved or not, unless the directory was synced.
+ * A disk that loses power after a given number of operations. Unsynced data may then survive fully, partly or not at
+ * all. A rename may be lost unless the directory was synced.
  */
 final class FailingDisk implements Disk {
     private static final class File {
@@ -33,7 +33,7 @@ final class FailingDisk implements Disk {
         stepsLeft = steps;
     }
 
-    /** The power is back. */
+    /** Restores power, randomly discarding unsynced changes. */
     void recover(RandomGenerator random) {
         stepsLeft = Integer.MAX_VALUE;
         if (!undone.isEmpty() && random.nextBoolean()) {

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Nodes in one room: messages arrive at once, and time passes a second at a step. */
+/** An in-memory cluster for tests. Messages arrive immediately, and time advances in steps of one second. */
 final class Hall {
     static final RotationConfig CONFIG = RotationConfig.DEFAULT;
     static final long HOUR = 3_600_000;
@@ -60,7 +60,7 @@ final class Hall {
                     name, boot, read(disk), config, LeaderRule.LONGEST_LIVED, new SplittableRandom(seed), this);
         }
 
-        /** All that happens to a node happens through here, so that it can happen again. */
+        /** Applies an event and records it, so that the node's history can be replayed. */
         private void hear(Consumer<Rotation> event) {
             heard.add(event);
             event.accept(rotation);
@@ -70,7 +70,7 @@ final class Hall {
             return new Incarnation(name, boot);
         }
 
-        /** So much happened to it by now. */
+        /** Returns the number of events so far, which identifies a snapshot of the node. */
         int moment() {
             return heard.size();
         }
@@ -139,14 +139,14 @@ final class Hall {
         return station;
     }
 
-    /** From what its disk has. */
+    /** Restarts a node from its stored key ring. */
     Station restart(String name) {
         Station old = station(name);
         stop(name);
         return start(name, read(old.disk));
     }
 
-    /** The machine is what it was at that moment, and has forgotten what happened since. The others notice nothing. */
+    /** Restores a node to the snapshot at the given moment, without the other nodes noticing. */
     Station setBack(String name, int moment) {
         Station old = station(name);
         var back = new Station(name, old.firstDisk, old.boot, old.seed, old.since);
@@ -165,7 +165,7 @@ final class Hall {
         tellMembers();
     }
 
-    /** These and the others hold each other for failed. */
+    /** Partitions the named nodes from the rest. Each side considers the other failed. */
     void cutOff(String... names) {
         cutOff.clear();
         cutOff.addAll(List.of(names));
@@ -193,7 +193,7 @@ final class Hall {
         }
     }
 
-    /** Nobody else is there than whom they have been told of. */
+    /** Tells every node that its member list is complete. */
     void allAreKnown() {
         stations.values().forEach(station -> station.hear(Rotation::knowsAllMembers));
     }
@@ -204,7 +204,7 @@ final class Hall {
         }
     }
 
-    /** Only the clocks: nobody is asked in between. */
+    /** Advances the clocks without running any node. */
     void skip(Duration duration) {
         wallMillis += duration.toMillis();
         nowNanos += duration.toNanos();
@@ -232,7 +232,7 @@ final class Hall {
         return nowNanos;
     }
 
-    /** A packet's way from one to the other; empty if it was held or lost. */
+    /** Sends a packet between two nodes and returns its number, or empty if it could not be sent or was rejected. */
     Optional<Long> packet(String from, String to) {
         return station(from).traffic.seal(to, ++packets).flatMap(station(to).traffic::open);
     }

@@ -77,7 +77,7 @@ class KeyRingFileTest {
             old += isNew ? 0 : 1;
             renewed += isNew && !isWritten ? 1 : 0;
             KeyRing third = ring(3);
-            file.write(third); // over whatever was left
+            file.write(third); // overwrites whatever the failure left behind
             assertThat(bytes(file.read())).isEqualTo(KeyRingFormat.encode(third));
         }
         assertThat(old).isPositive();

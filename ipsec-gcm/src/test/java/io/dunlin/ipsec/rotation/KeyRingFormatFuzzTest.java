@@ -7,7 +7,10 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
-/** Any bytes as a key ring's file, once as they are and once with the hash that they should have: refused, or read and written the same again. */
+/**
+ * Decodes arbitrary bytes as a key ring file, both as given and with a corrected hash. They must be rejected, or
+ * re-encode to the same bytes.
+ */
 class KeyRingFormatFuzzTest {
     private static final int HASH = 32;
 

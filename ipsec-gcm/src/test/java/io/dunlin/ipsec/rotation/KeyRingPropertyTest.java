@@ -19,7 +19,7 @@ import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A key ring against a slow model: a sorted set of ids and the current one. */
+/** Compares a key ring with a simple model: a sorted set of IDs and the current ID. */
 class KeyRingPropertyTest {
     @Property(tries = 300)
     void equalsASortedSetWithOneMark(

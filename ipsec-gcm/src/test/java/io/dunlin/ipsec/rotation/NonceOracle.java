@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Sees each text that anyone seals, and whether a key was used with one nonce twice. */
+/** An engine wrapper that observes every encryption and detects nonce reuse under the same key. */
 final class NonceOracle implements AeadEngine {
     private final AeadEngine engine;
     private final Map<ByteBuffer, Set<ByteBuffer>> noncesByKey = new HashMap<>();

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who recorded everything, and then gets hold of all that a node has: what of it can be read. */
+/** Tests what an attacker can decrypt after recording all traffic and then compromising a node. */
 class OldCapturesTest {
     private static final int UDP = 17;
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -27,7 +27,7 @@ class OldCapturesTest {
     private final AeadEngine engine = AeadEngines.find(() -> 0).named("jdk");
     private final Hall hall = new Hall();
 
-    /** Names and boot ids are no secrets: who attacks knows them all, also those of starts that are over. */
+    /** All incarnations, past and present. Names and boot IDs are not secret, so the attacker knows them all. */
     private final List<Incarnation> everSeen = new ArrayList<>();
 
     @BeforeEach
@@ -39,7 +39,7 @@ class OldCapturesTest {
         hall.pass(MINUTE);
     }
 
-    /** What all say to each other now. */
+    /** Returns packets captured now between all pairs of nodes. */
     private List<byte[]> capture() {
         var packets = new ArrayList<byte[]>();
         for (Hall.Station from : hall.stations.values()) {
@@ -59,7 +59,7 @@ class OldCapturesTest {
         assertThat(hall.station("a").ring().isSettled()).isTrue();
     }
 
-    /** Nothing is left of it but its name. */
+    /** Restarts a node with an empty disk under the same name. */
     private Hall.Station wipe(String name) {
         hall.stop(name);
         Hall.Station again = hall.start(name);
@@ -69,7 +69,10 @@ class OldCapturesTest {
         return again;
     }
 
-    /** How many packets can be opened by any association that follows from these keys, for whichever pair of starts. */
+    /**
+     * Returns how many packets can be decrypted by any association derived from these keys, for any pair of
+     * incarnations.
+     */
     private long readable(List<byte[]> packets, Collection<RingKey> keys) {
         long opened = 0;
         for (RingKey ringKey : keys) {
@@ -107,7 +110,7 @@ class OldCapturesTest {
         }
     }
 
-    /** Not only the wiped one: nobody has those keys any more, in memory or in a file. */
+    /** No node, wiped or not, keeps a retired key in memory or on disk. */
     @Test
     void noNodeKeepsARetiredKey() {
         List<byte[]> old = capture();
@@ -120,7 +123,7 @@ class OldCapturesTest {
         }
     }
 
-    /** What is not claimed: the key is the cluster's, and whoever has it reads what goes by it, of all nodes, since it was made. */
+    /** Documents a limit: the key is cluster-wide, so it decrypts the traffic of all nodes since it was generated. */
     @Test
     void theKeyInUseOpensAllThatWasRecordedSinceItWasMade() {
         List<byte[]> recent = capture();

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.ipsec.rotation.RotationMessage.Grant;
 
-/** Any bytes as a message: refused by the one documented exception, or understood and written the same again. */
+/**
+ * Decodes arbitrary bytes as a message. They must be rejected with the documented exception, or re-encode to the same
+ * bytes.
+ */
 class RotationCodecFuzzTest {
     @FuzzTest
     void readsAnyBytes(byte[] data) {

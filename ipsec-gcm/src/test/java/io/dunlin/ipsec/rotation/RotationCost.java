@@ -11,9 +11,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one turn of the key costs each node of a large cluster, on virtual time, without loss: messages, bytes, the most that lie before a node at a
- * time, processor time, and how long it takes until all have switched. A node works through what arrives one after the other, and each takes as
- * long as it takes here: so what waits, waits as it would.
+ * Measures the per-node cost of one key rotation in a large cluster, on virtual time and without message loss:
+ * messages, bytes, peak queue length, CPU time, and the time until all nodes have switched. Each node processes its
+ * messages sequentially and is charged their real CPU time, so queueing delays are realistic.
  */
 final class RotationCost {
     private static final long MILLIS = 1_000_000;
@@ -21,14 +21,14 @@ final class RotationCost {
     private static final long MIN_LATENCY = 100_000;
     private static final long MAX_LATENCY = 2 * MILLIS;
 
-    /** Its time leaves out what else the machine does meanwhile. */
+    /** Provides thread CPU time, which excludes other load on the machine. */
     private static final ThreadMXBean THREAD = ManagementFactory.getThreadMXBean();
 
     private final SplittableRandom random;
     private final VirtualTime time = new VirtualTime();
     private final List<Node> nodes = new ArrayList<>();
 
-    /** One node's share. */
+    /** The cost for one node. */
     record Share(long sent, long bytes, int mostWaiting, long workNanos, long switchedNanos, int published) {}
 
     RotationCost(long seed, int size) {
@@ -44,7 +44,7 @@ final class RotationCost {
         }
     }
 
-    /** The first key, for all. */
+    /** Runs until all nodes have the first key. */
     void begin() {
         time.pass(RotationConfig.DEFAULT.grace().plusSeconds(30).toNanos());
         for (Node node : nodes) {
@@ -54,7 +54,7 @@ final class RotationCost {
         }
     }
 
-    /** One turn, until the old key is retired everywhere. The first is the leader's share. */
+    /** Runs one rotation until the old key is retired everywhere, and returns the cost per node, the leader's first. */
     List<Share> turn() {
         nodes.forEach(Node::beginCount);
         long start = time.now();
@@ -139,7 +139,7 @@ final class RotationCost {
             rotation.settle(time.now());
         }
 
-        /** When what came before is done. */
+        /** Queues a task to run after the node's earlier tasks. */
         private void handle(Runnable task) {
             tasks.add(task);
             if (!isAwaited) {

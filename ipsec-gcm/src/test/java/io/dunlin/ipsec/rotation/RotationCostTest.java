@@ -9,9 +9,12 @@ import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** What a turn of the key costs a node: in messages and bytes it grows with the number of nodes, and with nothing else. */
+/** Checks that the messages and bytes that a key rotation costs each node depend only on the number of nodes. */
 class RotationCostTest {
-    /** What waits at a node whose own work is slower than what arrives: it has room for 4,096. */
+    /**
+     * The maximum backlog, per cluster node, at a node that cannot keep up with incoming messages. A real node can
+     * queue 4,096.
+     */
     private static final int MOST_WAITING_PER_NODE = 4;
 
     @Test

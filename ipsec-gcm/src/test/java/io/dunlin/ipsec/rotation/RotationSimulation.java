@@ -13,9 +13,9 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * A cluster that turns its keys, on virtual time. Messages are lost, doubled and overtake each other; nodes crash, lose their disks, stand still,
- * are cut off from each other, and their clocks are set. All the while each sends numbered packets, which overtake each other, too, come twice,
- * and come again much later, from one who recorded them. All is drawn from a seed.
+ * A seeded simulation of key rotation in a cluster, on virtual time. Messages are lost, duplicated and reordered. Nodes
+ * crash, lose their disks, pause, are partitioned, and have their clocks changed. Meanwhile every node sends numbered
+ * packets, which are reordered, duplicated, and replayed much later by an attacker.
  */
 final class RotationSimulation {
     static final RotationConfig CONFIG = new RotationConfig(
@@ -32,14 +32,14 @@ final class RotationSimulation {
     static final long TICK = 200 * MILLIS;
     static final long SEND = 100 * MILLIS;
     static final long MAX_LATENCY = 60 * MILLIS;
-    /** Of one packet in twenty. The grace time is longer. */
+    /** The maximum extra delay, applied to one packet in twenty. It is shorter than the grace period. */
     static final long MAX_DELAY = 2_500 * MILLIS;
-    /** Without contact for so long, a node is held for failed. */
+    /** The time without contact after which a node is declared failed. */
     static final long FAILED = 3_000 * MILLIS;
-    /** What is told again after a loss has arrived by then: a dozen retries. */
+    /** The time within which a lost message is retransmitted successfully: a dozen retries. */
     static final long RECOVERY = 4_000 * MILLIS;
 
-    /** Until a change of members is seen by all: two ticks. */
+    /** The time until all nodes see a membership change: two ticks. */
     static final long NOTICE = 2 * TICK;
 
     static final double STORM = 0.9;
@@ -80,7 +80,7 @@ final class RotationSimulation {
 
     // ------------------------------------------------------------------ running
 
-    /** Until the cluster's key has turned so often, and then for a quiet while. */
+    /** Runs until the cluster has rotated its key the given number of times, and then for a period without faults. */
     void run(int rotations) {
         for (SimulatedNode node : nodes) {
             at(random.nextLong(2_000 * MILLIS), node::start);
@@ -97,13 +97,13 @@ final class RotationSimulation {
             }
         }
         isTurbulent = false;
-        time.pass(90_000 * MILLIS); // the longest disaster, and then peace
+        time.pass(90_000 * MILLIS); // the longest fault, followed by a quiet period
         loss = 0;
         settle();
     }
 
     private void settle() {
-        // between two rotations, which go on: nothing is under way for most of an interval
+        // Rotations continue, so wait for the idle time between two of them, which is most of an interval.
         for (int i = 0; i < 200 && !isAtOne(); i++) {
             time.pass(TICK);
         }
@@ -171,7 +171,7 @@ final class RotationSimulation {
         return oracle.seals();
     }
 
-    /** The same for the same seed. */
+    /** Returns a summary of the run, which is identical for identical seeds. */
     @Override
     public String toString() {
         return "seed %d: %d nodes, epoch %d, %d disasters, %d packets sealed, %d opened, %d held, %d excused, %d replays refused, %.0f s"
@@ -190,7 +190,7 @@ final class RotationSimulation {
 
     long epochAtEnd;
 
-    // ------------------------------------------------------------------ disasters
+    // ------------------------------------------------------------------ fault injection
 
     private void disaster() {
         if (!isTurbulent) {
@@ -212,7 +212,7 @@ final class RotationSimulation {
         after(random.nextLong(12_000 * MILLIS), this::disaster);
     }
 
-    /** Hardly a message arrives, though packets do. */
+    /** Drops almost all control messages for a while, but not data packets. */
     private void storm(long duration) {
         stormUntil = Math.max(stormUntil, now() + duration);
     }

@@ -8,8 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What is promised of rotations, shown on simulated clusters: no packet lost to one, none accepted twice, no key and nonce used twice, and in the
- * end all nodes have one key, the same. A failure names its seed.
+ * Checks the guarantees of key rotation on simulated clusters: a rotation loses no packet, no packet is accepted twice,
+ * no key and nonce are reused, and all nodes converge on one key. A failure reports its seed.
  */
 class RotationSimulationTest {
     @ParameterizedTest
@@ -31,7 +31,7 @@ class RotationSimulationTest {
         var simulation = new RotationSimulation(seed, nodes);
         simulation.run(rotations);
         assertThat(simulation.faults()).as(simulation.toString()).isEmpty();
-        // it did something: disasters there were, and most packets passed all the same
+        // Check that the run was meaningful: faults occurred, and most packets still got through.
         assertThat(simulation.opened).as(simulation.toString()).isGreaterThan(rotations * 100L);
         assertThat(simulation.held + simulation.excused)
                 .as(simulation.toString())

@@ -63,7 +63,7 @@ class RotationTest {
     void aFirstKeyWaitsForTheGraceTimeWhereAMemberIsSilentAsThatMayHaveKeys() {
         hall.start("a");
         hall.start("b");
-        hall.station("b").isPaused = true; // and nobody noticed
+        hall.station("b").isPaused = true; // the failure detector has not noticed
         hall.allAreKnown();
         hall.pass(Hall.CONFIG.grace().minusSeconds(1));
         assertThat(hall.station("a").epoch()).isZero();
@@ -155,7 +155,7 @@ class RotationTest {
         assertThat(hall.station("c").ring().dueMillis()).isEqualTo(due + INTERVAL);
     }
 
-    /** Neither clock says a word, as a virtual machine's may not. */
+    /** Neither clock reveals the restore, as can happen in a virtual machine. */
     @Test
     void whoWasSetBackIsToldByItsPeersWhoRememberMore() {
         threeAtOne();
@@ -214,7 +214,7 @@ class RotationTest {
                 16,
                 Duration.ofHours(12),
                 1_000,
-                150_000, // of 1,500 each: 100 packets
+                150_000, // 100 packets of 1,500 bytes
                 1_500,
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(1),
@@ -315,13 +315,13 @@ class RotationTest {
         hall.pass(MINUTE);
         assertThat(sendAllWays()).isEqualTo(6);
         for (var spi : hall.station("c").rotation.table().inbound().keySet()) {
-            byte[] again = captured.clone(); // also with an SPI that is in use now
+            byte[] again = captured.clone(); // also try each SPI that is currently in use
             ByteBuffer.wrap(again).putInt(spi.value());
             assertThat(hall.station("c").traffic.open(again)).isEmpty();
         }
     }
 
-    /** 50 packets from c to a, then c is what it was before them. */
+    /** Sends 50 packets from c to a, and then restores c to a snapshot from before them. */
     private Hall.Station setBack() {
         threeAtOne();
         int moment = hall.station("c").moment();
@@ -367,7 +367,7 @@ class RotationTest {
     void namesThoseThatARotationWaitsFor() {
         threeAtOne();
         assertThat(hall.station("a").rotation.waitingFor()).isEmpty();
-        hall.station("c").isPaused = true; // and nobody noticed yet
+        hall.station("c").isPaused = true; // the failure detector has not noticed yet
         hall.station("a").rotation.rotate();
         hall.pass(MINUTE);
         assertThat(hall.station("a").rotation.waitingFor()).containsExactly("c");

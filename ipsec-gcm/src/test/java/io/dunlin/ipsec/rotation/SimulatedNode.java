@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A node of a {@link RotationSimulation}: its rotation, its disk, its view of who is alive, and packets to all others. */
+/**
+ * A node in a {@link RotationSimulation}, with its rotation state, disk, membership view and traffic to all other
+ * nodes.
+ */
 final class SimulatedNode implements Outlet {
     private static final byte[] NOTHING = {};
 
@@ -18,13 +21,13 @@ final class SimulatedNode implements Outlet {
     final String name;
     final int index;
     final long[] contacts;
-    /** When this node held the other for failed, last. */
+    /** For each peer, when this node last considered it failed. */
     final long[] failedAt;
 
-    /** When a partition was between both, last. */
+    /** For each peer, when a partition last separated it from this node. */
     final long[] cutAt;
 
-    /** In which of its starts it gave out an SPI. */
+    /** For each SPI, the incarnation of this node that issued it. */
     final Map<Integer, Long> startOfSpi = new HashMap<>();
 
     final boolean[] couldSend;
@@ -118,7 +121,7 @@ final class SimulatedNode implements Outlet {
 
     private void resume() {
         resumedAt = world.now();
-        work(); // before anything is sent
+        work(); // must run before any packet is sent
     }
 
     void askToRotate() {
@@ -170,7 +173,7 @@ final class SimulatedNode implements Outlet {
         if (!living.equals(view)) {
             view = living;
             own.members(living);
-            own.knowsAllMembers(); // as far as this node can tell: it may be cut off
+            own.knowsAllMembers(); // as far as this node knows; it may be partitioned
         }
     }
 
@@ -192,10 +195,10 @@ final class SimulatedNode implements Outlet {
             return;
         }
         if (world.now() < receiver.resumesAt) {
-            world.at(receiver.resumesAt, () -> arrive(receiver, message)); // lies in the socket's buffer
+            world.at(receiver.resumesAt, () -> arrive(receiver, message)); // waits in the socket buffer
         } else if (receiver.rotation != null) {
             receiver.rotation.receive(name, message, world.now());
-            if (world.random.nextInt(4) > 0) { // else another comes before it is done
+            if (world.random.nextInt(4) > 0) { // otherwise the next message arrives before the node settles
                 receiver.rotation.settle(world.now());
             }
         }
@@ -212,7 +215,7 @@ final class SimulatedNode implements Outlet {
         table.inbound().keySet().forEach(spi -> startOfSpi.putIfAbsent(spi.value(), boots));
     }
 
-    // ---- world.packets
+    // ---- packets
 
     void send() {
         if (isUp()) {
@@ -276,8 +279,8 @@ final class SimulatedNode implements Outlet {
     }
 
     /**
-     * What a rotation need not save: the sender started anew since, or did not know yet that the receiver had, or one world.held the other for
-     * failed just then.
+     * Returns whether a loss is acceptable: the sender has restarted since, did not yet know that the receiver had
+     * restarted, or one node considered the other failed at the time.
      */
     private boolean isLossExcused(SimulatedNode to, byte[] packet, long sent, long ownBoots) {
         Long start = to.startOfSpi.get(ByteBuffer.wrap(packet).getInt());
@@ -288,7 +291,7 @@ final class SimulatedNode implements Outlet {
                 || sent - to.failedAt[index] < RotationSimulation.NOTICE;
     }
 
-    /** What may keep two from telling each other where they stand. */
+    /** Returns whether a recent fault may have kept the two nodes from exchanging statuses. */
     private boolean isSilenceExcused(SimulatedNode to) {
         long lately = world.now() - RotationSimulation.RECOVERY;
         return to.rotation == null
@@ -305,7 +308,7 @@ final class SimulatedNode implements Outlet {
                     .open(old.packet().array())
                     .ifPresentOrElse(
                             number -> {
-                                // it may be that this copy comes first: then the other one is the replay
+                                // This copy may arrive first, in which case the original counts as the replay.
                                 if (!world.accepted.add(number)) {
                                     world.fault("packet " + number + " was accepted again by " + old.to().name);
                                 }

@@ -13,7 +13,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A node's data path: seals and opens numbered packets by the table that was published last, as a worker does. */
+/**
+ * A node's data path, which encrypts and decrypts numbered packets using the most recently published table, as a worker
+ * does.
+ */
 final class Traffic implements AutoCloseable {
     private static final int UDP = 17;
     private static final int PAYLOAD = Long.BYTES;
@@ -53,7 +56,7 @@ final class Traffic implements AutoCloseable {
         return table.outbound().containsKey(to);
     }
 
-    /** Empty if there is no association, or none that has numbers left. */
+    /** Encrypts a packet, or returns empty if there is no association or it is exhausted. */
     Optional<byte[]> seal(String to, long number) {
         OutboundSa sa = table.outbound().get(to);
         if (sa == null) {
@@ -69,7 +72,7 @@ final class Traffic implements AutoCloseable {
         return Optional.of(memory.toArray());
     }
 
-    /** The packet's number, if there is an association for it and it did not come before. */
+    /** Decrypts a packet and returns its number, or empty if it has no association or is a replay. */
     Optional<Long> open(byte[] packet) {
         memory.put(0, packet);
         AssociationTable.Inbound inbound = table.inbound().get(new Spi(EspHeader.spi(memory, 0)));

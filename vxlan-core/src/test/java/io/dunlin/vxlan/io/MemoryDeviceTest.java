@@ -37,7 +37,7 @@ class MemoryDeviceTest {
         return bytes;
     }
 
-    /** What the worker does with a packet for the device. */
+    /** Delivers a packet to the device as a worker would. */
     private void send(byte[] packet) {
         batch.clear();
         batch.memory().put(batch.nextStart(), packet);
@@ -123,10 +123,13 @@ class MemoryDeviceTest {
         while (device.read(into.clear()) > 0) {
             read++;
         }
-        assertThat(read).isGreaterThan(43 * 8); // whole segments, and some of the last super-packet
+        assertThat(read).isGreaterThan(43 * 8); // all segments of the earlier GSO packets, and some of the last
     }
 
-    /** A packet whose bytes count up, cut into segments of {@code size}, with heads of 20 bytes that begin with their number. */
+    /**
+     * Appends a packet of incrementing bytes, split into segments of {@code size} bytes. Each 20-byte head starts with
+     * its segment number.
+     */
     private void appendCut(int headers, int size, int payload) {
         batch.clear();
         var packet = new byte[headers + payload];
@@ -196,7 +199,7 @@ class MemoryDeviceTest {
         for (Thread thread : threads) {
             awaitWaiting(thread);
         }
-        // One packet at a time: the reader that leaves must not make the worker forget those that stay.
+        // Send one packet at a time, to check that the remaining readers are still woken after one has returned.
         for (int left = readers; left > 0; left--) {
             send(packet(left, 1));
             int expected = left - 1;
@@ -223,7 +226,7 @@ class MemoryDeviceTest {
                 .hasRootCauseMessage("device \"web\" is closed");
     }
 
-    /** For ten seconds at most: a reader that nobody woke would wait for ten minutes. */
+    /** Spins for at most ten seconds. Without the limit, a missed wakeup would block the test for ten minutes. */
     private static void spinWhile(BooleanSupplier condition) {
         long end = System.nanoTime() + 10_000_000_000L;
         while (condition.getAsBoolean()) {

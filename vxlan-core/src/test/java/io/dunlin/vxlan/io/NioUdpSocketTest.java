@@ -147,7 +147,8 @@ class NioUdpSocketTest {
             assertThat(batch.dropReason(0)).isEqualTo(DropReason.UNDERLAY_UNREACHABLE);
             assertThat(batch.isDropped(1)).isFalse();
             var loopback = IpAddress.parse("127.0.0.1");
-            large.setPeer(large.append(65_535), loopback.high(), loopback.low()); // beyond 65,507, what IPv4 leaves
+            // exceeds the maximum UDP payload over IPv4, 65,507 bytes
+            large.setPeer(large.append(65_535), loopback.high(), loopback.low());
             socket.send(large, 0, 1);
             assertThat(large.dropReason(0)).isEqualTo(DropReason.UNDERLAY_TOO_BIG);
         }
@@ -179,7 +180,7 @@ class NioUdpSocketTest {
     }
 
     @Test
-    @SuppressWarnings("try") // the duty closes what the test would
+    @SuppressWarnings("try") // a duty closes the resource explicitly
     void doesNotRunASourceThatAnotherDutyOfTheSameCycleRemoved() throws IOException {
         try (var poller = new NioPoller();
                 var first = new MemoryDevice("first", 1450);

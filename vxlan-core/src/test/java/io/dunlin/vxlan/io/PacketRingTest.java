@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class PacketRingTest {
     private static final int BYTES = 1 << 18;
 
-    /** Non-negative: offers a packet of that length; negative: takes that many. */
+    /** A non-negative operation offers a packet of that length; a negative one takes that many packets. */
     @Property(tries = 200)
     void isAQueueOfPackets(@ForAll("operations") List<Integer> operations) {
         try (var ring = new PacketRing(BYTES)) {
@@ -87,7 +87,7 @@ class PacketRingTest {
     @Test
     void fillsToTheLastByteAndNoFurther() {
         try (var ring = new PacketRing(BYTES)) {
-            var packet = MemorySegment.ofArray(new byte[1016]); // with its length 1,024 bytes
+            var packet = MemorySegment.ofArray(new byte[1016]); // 1,024 bytes including the length field
             for (int i = 0; i < BYTES / 1024; i++) {
                 assertThat(ring.offer(packet, 0, 1016)).isTrue();
             }

@@ -214,14 +214,14 @@ class PacketBatchTest {
     }
 
     /**
-     * The batch against a byte array for each packet: whatever is prepended, stripped and resized, each packet holds what the model holds,
-     * thus no packet ever writes into another's slot.
+     * Compares the batch with a model that has one byte array per packet. After any sequence of prepends, strips and
+     * resizes each packet equals its model, so no packet writes into another's slot.
      */
     @Property
     void keepsEachPacketInItsOwnSlot(@ForAll("steps") List<Step> steps) {
         try (var batch = new PacketBatch(SLOTS, ROOM)) {
             var model = new byte[SLOTS][];
-            var front = new int[SLOTS]; // bytes before the packet, in its slot
+            var front = new int[SLOTS]; // the headroom left before each packet
             int slot = batch.slotStart(1) - batch.slotStart(0);
             for (int i = 0; i < SLOTS; i++) {
                 batch.append(ROOM);

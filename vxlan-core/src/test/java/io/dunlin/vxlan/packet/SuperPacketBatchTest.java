@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@link PacketBatch}: several packets in one slot, super-packets that are cut, packets that are joined to super-packets. */
+/**
+ * Tests the offload features of {@link PacketBatch}: several packets in one slot, segmented GSO packets, and coalesced
+ * GRO packets.
+ */
 class SuperPacketBatchTest {
     private static final int ROOM = 65_535;
 
@@ -134,7 +137,7 @@ class SuperPacketBatchTest {
         }
     }
 
-    // ---- full
+    // ---- capacity
 
     @Test
     void isFullWith64KibOfBytes() {
@@ -143,7 +146,7 @@ class SuperPacketBatchTest {
             assertThat(batch.isFull()).isFalse();
             batch.append(1);
             assertThat(batch.isFull()).isTrue();
-            batch.append(1); // who fills several slots at once may go on
+            batch.append(1); // a caller that fills several slots at once may exceed the byte limit
             assertThat(batch.count()).isEqualTo(3);
         }
     }
@@ -175,7 +178,7 @@ class SuperPacketBatchTest {
         }
     }
 
-    // ---- cut
+    // ---- segmentation
 
     @Test
     void cutsPayloadWhereItLiesAndGivesEachSegmentAHead() {
@@ -253,7 +256,7 @@ class SuperPacketBatchTest {
     @Test
     void gathersEachSegmentWhereItsPayloadIs() {
         try (var batch = new PacketBatch(2, ROOM)) {
-            batch.append(500); // what lies before must stay
+            batch.append(500); // the preceding packet must not be overwritten
             int packet = batch.append(1000);
             Memory memory = batch.memory();
             for (int i = 0; i < 1500; i++) {
@@ -340,7 +343,7 @@ class SuperPacketBatchTest {
         }
     }
 
-    // ---- joined
+    // ---- coalescing
 
     @Test
     void chainsThePartsOfASuperPacketAndDropsThemTogether() {
@@ -366,7 +369,7 @@ class SuperPacketBatchTest {
         }
     }
 
-    // ---- what it is told of a packet
+    // ---- packet metadata
 
     @Test
     void forgetsWhatTheDeviceSaidOfAPacketThatWasRewritten() {

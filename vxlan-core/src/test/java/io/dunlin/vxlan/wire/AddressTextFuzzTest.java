@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.charset.StandardCharsets;
 
-/** Any text as an address, a network or a MAC address: read in full or refused in one line that holds it. */
+/**
+ * Parses arbitrary text as an IP address, a CIDR range and a MAC address. Each parser must accept it fully, or reject
+ * it with a one-line message that quotes it.
+ */
 class AddressTextFuzzTest {
     @FuzzTest
     void readsOrRefusesAnyText(byte[] data) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** Any bytes as an ARP message. */
+/** Parses arbitrary bytes as an ARP message. */
 class ArpFuzzTest {
     @FuzzTest
     void writesWhatItRead(byte[] data) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
 
-/** Memory of exactly the bytes they hold, so that an access behind them throws. */
+/** Creates exactly sized memory regions, so that any access past the end throws. */
 final class Bytes {
     private Bytes() {}
 
@@ -12,14 +12,14 @@ final class Bytes {
         return Memory.of(new byte[length]);
     }
 
-    /** All bits set: what a writer leaves untouched shows. */
+    /** Returns memory with all bits set, which exposes bytes that a writer leaves untouched. */
     static Memory ones(int length) {
         Memory memory = zeros(length);
         memory.segment().fill((byte) -1);
         return memory;
     }
 
-    /** @param hex digits; blanks between them are for the reader */
+    /** @param hex hexadecimal digits; whitespace is ignored */
     static Memory of(String hex) {
         return Memory.of(HexFormat.of().parseHex(hex.replaceAll("\\s", "")));
     }
@@ -41,8 +41,8 @@ final class Bytes {
     }
 
     /**
-     * Checks that an accessor or writer stays within {@code length} bytes: it works with exactly those, at an offset that leaves nothing
-     * behind them, and touches nothing before them.
+     * Checks that an accessor or writer stays within {@code length} bytes: it must work at the very end of a region,
+     * and must not modify the bytes before its offset.
      */
     static void assertStaysWithin(int length, BoundedAccess access) {
         for (int at = 0; at < 4; at++) {
@@ -54,7 +54,7 @@ final class Bytes {
         }
     }
 
-    /** Checks that {@code checkLength} says no to each length below {@code length}, and yes from there on. */
+    /** Checks that {@code checkLength} rejects every length below {@code length} and accepts lengths from there on. */
     static void assertIsShortest(int length, LengthCheck check) {
         for (int available = -1; available < length; available++) {
             assertThat(check.fits(available))

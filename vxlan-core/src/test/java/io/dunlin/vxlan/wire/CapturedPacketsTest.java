@@ -11,9 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Packets that the Linux kernel and Docker sent, read with our accessors and by tshark: both see the same. See captures/README.md. */
+/**
+ * Checks that the accessors and tshark read the same values from packets sent by the Linux kernel and Docker. See
+ * captures/README.md.
+ */
 class CapturedPacketsTest {
-    /** tshark's "unverified": it was given too few of the bytes, or took the checksum for one that the card was to complete. */
+    /** tshark's "unverified" checksum status: the packet was truncated, or the checksum appeared to be offloaded. */
     private static final String UNVERIFIED = "2";
 
     @ParameterizedTest
@@ -67,7 +70,7 @@ class CapturedPacketsTest {
         }
     }
 
-    /** Our values, where tshark leaves a checksum open as tshark's. */
+    /** Returns our values, with "unverified" substituted wherever tshark did not verify a checksum. */
     private static String withUnverified(String ours, String theirs, String field) {
         String[] oursEach = ours.split(",", -1);
         String[] theirsEach = theirs.split(",", -1);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** Any bytes, cut in two at any even place and read at any alignment. */
+/** Sums arbitrary bytes, split at any even offset and read at any alignment. */
 class ChecksumFuzzTest {
     @FuzzTest
     void agreesWithTheSlowSum(byte[] data) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Held against arithmetic on {@link BigInteger}: a network is the numbers from its base up to its base + 2^host bits - 1. */
+/** Compares against a {@link BigInteger} model in which a range is 2^(host bits) consecutive numbers. */
 class CidrTest {
     @Property
     void containsTheAddressesFromItsBaseToItsLast(
@@ -134,7 +134,7 @@ class CidrTest {
 
     @Provide
     static Arbitrary<IpAddress> addresses() {
-        // Near each other, so that addresses often fall into networks.
+        // Generate nearby values, so that addresses often fall within the ranges.
         return Arbitraries.oneOf(
                 IpAddressTest.addresses(),
                 Arbitraries.integers().between(0x0a00_0000, 0x0a00_03ff).map(IpAddress::ofIpv4),
@@ -148,8 +148,7 @@ class CidrTest {
                     int length = Math.min(prefix, address.bits());
                     BigInteger size = BigInteger.ONE.shiftLeft(address.bits() - length);
                     BigInteger number = IpAddressTest.number(address);
-                    // An IPv4 network's base is a number that is 0 in its host bits; its upper 96 bits are the mapped
-                    // prefix.
+                    // Clearing the host bits also works for IPv4, because the upper 96 bits are the mapped prefix.
                     IpAddress base = address(number.subtract(number.mod(size)));
                     IpAddress last =
                             address(IpAddressTest.number(base).add(size).subtract(BigInteger.ONE));

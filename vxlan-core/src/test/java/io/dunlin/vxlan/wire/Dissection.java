@@ -5,12 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reads a whole packet with the accessors, layer by layer as far as it parses, the way a careful stage does: the length check, then the
- * accessors. What it read stands under the names and in the notation of tshark's fields, so that the two can be compared.
+ * Dissects a packet layer by layer with the accessors, checking each length first as a pipeline stage does. Values are
+ * stored with tshark's field names and notation, so that the two can be compared.
  */
 final class Dissection {
     private static final int VXLAN_PORT = 4789;
-    /** How tshark says that a checksum is wrong, right, or not to be checked as bytes are missing. */
+    /** tshark's checksum status values: invalid, valid, and unverified because bytes are missing. */
     private static final String WRONG = "0";
 
     private static final String RIGHT = "1";
@@ -23,7 +23,7 @@ final class Dissection {
         this.memory = memory;
     }
 
-    /** The fields of an Ethernet frame that fills {@code memory}. */
+    /** Returns the fields of the Ethernet frame that fills {@code memory}. */
     static Map<String, String> ofFrame(Memory memory) {
         var dissection = new Dissection(memory);
         dissection.ethernet(0, memory.size());
@@ -254,7 +254,7 @@ final class Dissection {
         }
     }
 
-    /** The first option, if it is a link-layer address: Linux sends no other in these messages. */
+    /** Reads the first option if it is a link-layer address, the only kind that Linux sends in these messages. */
     private void linkAddress(int at, int available) {
         if (available >= 8 && memory.u8(at) <= NeighbourMessage.OPTION_TARGET_MAC) {
             put("icmpv6.opt.linkaddr", mac(memory.u48(at + 2)));
@@ -297,12 +297,12 @@ final class Dissection {
     }
 
     /**
-     * What an IP packet carries.
+     * The payload of an IP packet.
      *
-     * @param ip where the IP header is
-     * @param declared bytes by the IP header
-     * @param available bytes that are there
-     * @param unfragmented whether it is all of what was sent
+     * @param ip the offset of the IP header
+     * @param declared the payload length according to the IP header
+     * @param available the number of payload bytes present
+     * @param unfragmented whether the packet is not a fragment
      */
     private record Payload(int ip, int at, int declared, int available, boolean unfragmented) {
         boolean isWhole() {

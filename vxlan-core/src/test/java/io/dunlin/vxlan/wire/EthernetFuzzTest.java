@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** Any bytes as an Ethernet header. */
+/** Parses arbitrary bytes as an Ethernet header. */
 class EthernetFuzzTest {
     @FuzzTest
     void writesWhatItRead(byte[] data) {

@@ -58,7 +58,7 @@ class FragmenterTest {
         }
     }
 
-    /** Puts each fragment's data where it says, as a kernel does. */
+    /** Reassembles fragments by their offsets, as a kernel does. */
     private static ByteBuffer joined(List<ByteBuffer> fragments) {
         ByteBuffer whole = ByteBuffer.allocate(1 << 16);
         int end = 0;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** A whole frame, layer by layer down to what an ICMP error quotes in a VXLAN datagram. */
+/** Dissects arbitrary bytes as a frame, down to the packet quoted by an ICMP error inside a VXLAN datagram. */
 class FrameFuzzTest {
     @FuzzTest
     void dissectsAnyFrame(byte[] data) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** Any bytes as an ICMP or ICMPv6 message. */
+/** Parses arbitrary bytes as an ICMP or ICMPv6 message. */
 class IcmpFuzzTest {
     @FuzzTest
     void keepsAChecksumRightOrWrong(byte[] data) {

@@ -37,7 +37,7 @@ class IcmpHeaderTest {
         assertThat(IcmpHeader.isChecksumRightIpv4(memory, 0, message.length)).isFalse();
     }
 
-    /** The pseudo-header is written out here as RFC 8200 section 8.1 draws it. */
+    /** The test builds the pseudo-header explicitly, following RFC 8200 section 8.1. */
     @Property
     void completesTheChecksumOverIpv6WithThePseudoHeader(
             @ForAll @Size(32) byte[] addresses, @ForAll @Size(min = 8, max = 100) byte[] message) {

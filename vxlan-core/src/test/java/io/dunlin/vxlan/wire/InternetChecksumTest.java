@@ -23,13 +23,15 @@ class InternetChecksumTest {
                 .isEqualTo(0xddf2);
     }
 
-    /** RFC 1624 section 4: RFC 1141's equation gives 0xffff here, the right answer is 0. */
+    /**
+     * The example from RFC 1624 section 4, for which the equation of RFC 1141 gives 0xffff instead of the correct 0.
+     */
     @Test
     void updatesTheExampleOfRfc1624() {
         assertThat(InternetChecksum.update(0xdd2f, 0x5555, 0x3285)).isZero();
     }
 
-    /** tshark calls 0xffff in a TCP header wrong; in one packet of 65,536 the sum comes out so. */
+    /** One packet in 65,536 has a checksum of zero, and tshark reports 0xffff in a TCP header as invalid. */
     @Test
     void aCompletedZeroStaysZeroInTcpAndIsAllOnesInUdp() {
         for (int checksumAt : new int[] {TcpHeader.CHECKSUM, UdpHeader.CHECKSUM}) {
@@ -76,7 +78,7 @@ class InternetChecksumTest {
         }
     }
 
-    /** Interpreted and compiled code are two things where the compiler makes vector instructions of a loop. */
+    /** The JIT vectorizes the loop, so the compiled code must be tested separately from the interpreted code. */
     @Test
     void agreesWithTheSlowSumWhenTheLoopIsCompiled() {
         var random = new Random(1071);
@@ -119,7 +121,7 @@ class InternetChecksumTest {
             @ForAll @IntRange(max = 0xffff) int value) {
         Memory memory = Memory.of(bytes);
         int other = word == 0 ? 2 : 0;
-        memory.u8(other, bytes[other] | 0x40); // never all zeros: the one case left out
+        memory.u8(other, bytes[other] | 0x40); // avoid all-zero data, which the incremental update does not support
         int before = memory.u16(2 * word);
         int checksum = SlowChecksum.of(memory);
         memory.u16(2 * word, value);
@@ -137,7 +139,7 @@ class InternetChecksumTest {
         assertThat(InternetChecksum.isRight(InternetChecksum.sum(memory, 0, bytes.length)))
                 .isTrue();
         memory.u16(2, field);
-        // 0 and 0xffff are both zero in 1's complement: a receiver cannot tell them apart.
+        // 0 and 0xffff both represent zero in one's complement, so a receiver cannot distinguish them.
         boolean same = field % 0xffff == right % 0xffff;
         assertThat(InternetChecksum.isRight(InternetChecksum.sum(memory, 0, bytes.length)))
                 .isEqualTo(same);
@@ -151,7 +153,7 @@ class InternetChecksumTest {
 
     @Test
     void foldsTheLargestPartialSum() {
-        // Held against plain arithmetic: the folded sum is the remainder modulo 0xffff, with 0xffff for 0.
+        // Compare with plain arithmetic: the folded sum is the remainder modulo 0xffff, with 0xffff in place of 0.
         for (long sum : new long[] {Long.MAX_VALUE, Long.MAX_VALUE - 1, 0xffff_ffff_ffffL, 0x1_ffff_ffffL, 0x1_0000L}) {
             long remainder = sum % 0xffff;
             int folded = remainder == 0 ? 0xffff : (int) remainder;

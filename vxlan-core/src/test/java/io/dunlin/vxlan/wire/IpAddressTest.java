@@ -38,7 +38,7 @@ class IpAddressTest {
         assertThat(a.compareTo(new IpAddress(a.high(), a.low()))).isZero();
     }
 
-    /** RFC 5952 sections 1, 2, 4 and 5: what is given there in several notations, and the one it recommends. */
+    /** The examples from RFC 5952 sections 1, 2, 4 and 5, each with its recommended form. */
     @ParameterizedTest
     @CsvSource({
         "2001:db8:0:0:1:0:0:1, 2001:db8::1:0:0:1",
@@ -157,7 +157,7 @@ class IpAddressTest {
     @Provide
     static Arbitrary<IpAddress> addresses() {
         Arbitrary<IpAddress> ipv4 = Arbitraries.integers().map(IpAddress::ofIpv4);
-        // Groups that are often 0, for the runs of zeros.
+        // Make groups often 0, to generate runs of zeros.
         Arbitrary<Long> half = Arbitraries.integers()
                 .between(0, 0xffff)
                 .injectDuplicates(0.3)

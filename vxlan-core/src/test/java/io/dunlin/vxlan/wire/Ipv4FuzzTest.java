@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** Any bytes as an IPv4 header, its options walked. */
+/** Parses arbitrary bytes as an IPv4 header, including its options. */
 class Ipv4FuzzTest {
     @FuzzTest
     void readsAndRewritesAnyHeader(byte[] data) {

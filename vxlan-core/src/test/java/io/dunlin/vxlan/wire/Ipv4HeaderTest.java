@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class Ipv4HeaderTest {
-    /** A ping's header as Linux sends it. */
+    /** The header of an echo request as sent by Linux. */
     private static final String LINUX = "45 00 0054 0000 4000 40 01 26a7 0a000002 0a000001";
 
     @Test

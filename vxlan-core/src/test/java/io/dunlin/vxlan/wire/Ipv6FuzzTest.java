@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** Any bytes as an IPv6 header and the chain of its extension headers. */
+/** Parses arbitrary bytes as an IPv6 header and its chain of extension headers. */
 class Ipv6FuzzTest {
     @FuzzTest
     void readsAnyChainOfHeaders(byte[] data) {

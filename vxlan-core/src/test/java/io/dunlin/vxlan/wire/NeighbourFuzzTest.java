@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** Any bytes as a neighbour solicitation or advertisement. */
+/** Parses arbitrary bytes as a neighbor solicitation or advertisement. */
 class NeighbourFuzzTest {
     @FuzzTest
     void saysWhetherTheOptionsAddUp(byte[] data) {
@@ -28,7 +28,10 @@ class NeighbourFuzzTest {
                 .isTrue();
     }
 
-    /** The grammar: nothing, or an option of 8 times n bytes, n from 1 to 255, and options. */
+    /**
+     * A reference parser: an option list is empty, or an option of 8n bytes (n from 1 to 255) followed by an option
+     * list.
+     */
     private static boolean isOptions(byte[] data, int at) {
         if (at == data.length) {
             return true;

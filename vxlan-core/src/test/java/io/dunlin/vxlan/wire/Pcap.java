@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Reads captures in the classic pcap format, and what tshark printed of them, from the test resources. */
+/** Reads classic pcap captures, and tshark's output for them, from the test resources. */
 final class Pcap {
     private static final int MAGIC_MICROSECONDS = 0xa1b2c3d4;
     private static final int LINK_TYPE_ETHERNET = 1;
@@ -18,7 +18,7 @@ final class Pcap {
 
     private Pcap() {}
 
-    /** The packets of {@code captures/<name>.pcap}, each in a segment of exactly its size. */
+    /** Returns the packets of {@code captures/<name>.pcap}, each in exactly sized memory. */
     static List<Memory> packets(String name) {
         var file = ByteBuffer.wrap(read(name + ".pcap")).order(ByteOrder.LITTLE_ENDIAN);
         if (file.getInt(0) != MAGIC_MICROSECONDS || file.getInt(20) != LINK_TYPE_ETHERNET) {
@@ -34,7 +34,7 @@ final class Pcap {
         return packets;
     }
 
-    /** The lines of {@code captures/<name>.tsv}, split into columns; the first line names them. */
+    /** Returns the rows of {@code captures/<name>.tsv}, split into columns. The first row holds the column names. */
     static List<List<String>> table(String name) {
         return new String(read(name + ".tsv"), StandardCharsets.UTF_8)
                 .lines()

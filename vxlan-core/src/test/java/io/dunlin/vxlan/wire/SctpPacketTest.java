@@ -8,7 +8,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class SctpPacketTest {
-    /** What usrsctp 0.9.5 begins with, on a host with two addresses: its ports, INIT with extensions, then both addresses. */
+    /**
+     * The first packet from usrsctp 0.9.5 on a host with two addresses: the ports, then an INIT chunk with extensions
+     * and both addresses.
+     */
     private static final byte[] INIT = HexFormat.of().parseHex("""
             ce2c138800000000cf0e6b88010000744fc1e5eb00020000000a080093b4d2f780000004c000000480080009c00fc180
             820000008002002489cb071de27737ab15410b3e16adf40b391439f7f762fe8e118

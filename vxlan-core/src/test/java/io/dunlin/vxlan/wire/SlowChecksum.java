@@ -1,8 +1,8 @@
 package io.dunlin.vxlan.wire;
 
 /**
- * The Internet checksum as RFC 1071 section 1 words it: adjacent octets paired to 16-bit integers, an odd last one followed by a zero, their
- * 1's complement sum, its 1's complement. Slow and in network order; what the fast one is held against.
+ * A slow reference implementation of the Internet checksum that follows RFC 1071 section 1 literally. It pairs octets
+ * into big-endian 16-bit integers, pads an odd final octet with zero, and complements their one's complement sum.
  */
 final class SlowChecksum {
     private SlowChecksum() {}
@@ -25,7 +25,7 @@ final class SlowChecksum {
         return sum;
     }
 
-    /** 1's complement addition of 16-bit numbers: the carry comes in again at the low end. */
+    /** Adds two 16-bit numbers in one's complement, with end-around carry. */
     static int add(int a, int b) {
         int sum = a + b;
         return sum > 0xffff ? sum - 0xffff : sum;

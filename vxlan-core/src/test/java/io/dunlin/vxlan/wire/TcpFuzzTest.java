@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** Any bytes as a TCP segment whose maximum segment size is lowered, as on the way through a tunnel. */
+/** Parses arbitrary bytes as a TCP segment and clamps its MSS, as a tunnel does. */
 class TcpFuzzTest {
     private static final int MSS = 1410;
 
@@ -40,7 +40,8 @@ class TcpFuzzTest {
             offset += length;
         }
         assertThat(offset).isLessThanOrEqualTo(headerLength);
-        // The sum over everything, the checksum included, is what it was: right stays right, and wrong stays wrong.
+        // The total sum including the checksum is unchanged, so a valid checksum stays valid and an invalid one stays
+        // invalid.
         assertThat((0xffff - SlowChecksum.of(memory)) % 0xffff).isEqualTo(SlowChecksum.sum(data) % 0xffff);
         assertThat(memory.size()).isEqualTo(data.length);
         if (lowered == 0) {

@@ -50,7 +50,7 @@ class TcpHeaderTest {
             @ForAll @IntRange(min = 20, max = 58) int offset,
             @ForAll @IntRange(max = 0xffff) int value,
             @ForAll @IntRange(max = 3) int at) {
-        segment[0] |= 1; // a segment whose words are all 0 has no ports either
+        segment[0] |= 1; // avoid an all-zero segment, which cannot occur because ports are nonzero
         Memory memory = Bytes.zeros(at + 60);
         memory.put(at, segment);
         memory.u16(at + TcpHeader.CHECKSUM, 0);

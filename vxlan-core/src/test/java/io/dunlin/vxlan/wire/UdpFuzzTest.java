@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** Any bytes as a UDP datagram behind an IPv4 pseudo-header. */
+/** Parses arbitrary bytes as a UDP datagram with an IPv4 pseudo-header. */
 class UdpFuzzTest {
     @FuzzTest
     void readsAnyDatagram(byte[] data) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** Any bytes as a VXLAN header. */
+/** Parses arbitrary bytes as a VXLAN header. */
 class VxlanFuzzTest {
     @FuzzTest
     void readsAnyHeader(byte[] data) {
@@ -17,7 +17,7 @@ class VxlanFuzzTest {
         assertThat(vni).isBetween(0, Vni.MAX);
         Memory written = Bytes.ones(VxlanHeader.LENGTH);
         VxlanHeader.write(written, 0, vni);
-        // What it writes is what it read, but for the bits that RFC 7348 reserves.
+        // The written header equals the parsed one, except for the bits that RFC 7348 reserves.
         var expected = new byte[] {8, 0, 0, 0, data[4], data[5], data[6], 0};
         assertThat(Bytes.hex(written)).isEqualTo(Bytes.hex(Memory.of(expected)));
         assertThat(VxlanHeader.flags(memory, 0)).isEqualTo(data[0] & 0xff);

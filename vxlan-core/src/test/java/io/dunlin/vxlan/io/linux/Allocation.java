@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 
 /**
- * What calls allocate once they are compiled. Before that each call into the system allocates its arguments, and how soon the compiler comes
- * round depends on what else the machine does: so this goes on until nothing is allocated any more, for some seconds at
- * most.
+ * Measures what calls allocate once they are JIT-compiled. Until then every native call allocates its arguments, and
+ * the time to compilation depends on machine load. The calls are therefore repeated until they stop allocating, for a
+ * few seconds at most.
  */
 final class Allocation {
     private static final int MAX_ROUNDS = 5_000;
@@ -16,13 +16,13 @@ final class Allocation {
 
     private Allocation() {}
 
-    /** Something that the calling thread does. */
+    /** The code to measure, which runs on the calling thread. */
     @FunctionalInterface
     interface Calls {
         void run() throws IOException;
     }
 
-    /** Bytes that a hundred of {@code calls} allocate at last. */
+    /** Returns the bytes allocated by the last round of 100 {@code calls}. */
     static long whenWarm(Calls calls) throws IOException {
         long allocated = Long.MAX_VALUE;
         for (int round = 0; round < MAX_ROUNDS && allocated != 0; round++) {

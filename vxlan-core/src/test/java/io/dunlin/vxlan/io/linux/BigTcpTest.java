@@ -25,7 +25,7 @@ class BigTcpTest {
     private final IovecArray pieces = new IovecArray(BigTcp.MOST_PIECES);
     private final BigTcp big = new BigTcp();
 
-    /** Has segments arrive and be joined, and returns the index of their super-packet. */
+    /** Appends and coalesces TCP segments, and returns the index of the resulting GRO packet. */
     private int arrive(int port, int sequence, int acknowledgment, int bytes, int lastFlags) {
         int first = batch.count();
         coalescer.begin();
@@ -50,7 +50,9 @@ class BigTcpTest {
         return first;
     }
 
-    /** Returns the payload of the big packet that begins with the batch's first; 0: there is none. */
+    /**
+     * Returns the payload size of the BIG TCP packet that starts at the batch's first packet, or 0 if there is none.
+     */
     private int gathered() {
         return big.gather(batch, 0, batch.count(), pieces)
                 ? IntStream.range(1, pieces.count()).map(pieces::length).sum()

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@link TunDevice#cable}: needs no privilege. */
+/** Tests {@link TunDevice#cable}, which needs no privileges. */
 class CableTest {
     private final PacketBatch sent = new PacketBatch(4, 65_535);
     private final PacketBatch received = new PacketBatch(4, 65_535);

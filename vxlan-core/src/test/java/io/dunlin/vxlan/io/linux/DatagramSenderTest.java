@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A kernel that cuts no messages on the way to one peer, as where that is encrypted by the host. */
+/** Simulates a kernel that rejects UDP_SEGMENT for one peer, as it does when the host applies IPsec to that route. */
 class DatagramSenderTest {
     private static final int MESSAGE = 64;
     private static final IpAddress PEER = IpAddress.parse("192.0.2.1");
@@ -21,7 +21,7 @@ class DatagramSenderTest {
     private final PacketBatch batch = new PacketBatch(64, 2000);
     private final DatagramSender sender =
             new DatagramSender(SocketCalls.AF_INET, 4789, true, new KernelRelease("6.1"), this::kernel);
-    /** For each message that was taken, its last byte of the address and its datagrams. */
+    /** For each accepted message, the last byte of its address and its number of datagrams. */
     private final List<String> taken = new ArrayList<>();
 
     private int refused;
@@ -40,7 +40,7 @@ class DatagramSenderTest {
             int peer = name.get(ValueLayout.JAVA_BYTE, 7);
             long pieces = all.get(ValueLayout.JAVA_LONG, (long) i * MESSAGE + 24);
             if (peer == 2 && pieces > 1) {
-                refused += i == 0 ? 1 : 0; // the kernel says why only of the first
+                refused += i == 0 ? 1 : 0; // the kernel reports an errno only for the first message
                 return i == 0 ? -Errno.EIO : i;
             }
             taken.add(peer + ": " + pieces);

@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.ByteBuffer;
 
-/** An ICMP echo request (RFC 792) in an IPv4 packet, with its own checksum code so that nothing tested is its own judge. */
+/**
+ * Builds an IPv4 ICMP echo request (RFC 792). It has its own checksum code, so that the code under test does not verify
+ * itself.
+ */
 final class Echo {
     private Echo() {}
 

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A wake-up that is lost leaves a thread in native code, which no interrupt ends: so each test has a thread that may be abandoned. */
+/**
+ * Each test runs on a separate thread that can be abandoned, because a lost wakeup blocks it uninterruptibly in native
+ * code.
+ */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EpollPollerTest {
     private static final IpAddress LOCAL = IpAddress.parse("127.0.0.1");
@@ -107,7 +110,7 @@ class EpollPollerTest {
         producer.join();
     }
 
-    /** Each round waits for the other side's answer, so that one lost wake-up stops it for good. */
+    /** Each round waits for the other side's reply, so a single lost wakeup causes a deadlock. */
     @Test
     void losesNoWakeUpInPingPong() throws Exception {
         int rounds = 50_000;
@@ -225,7 +228,7 @@ class EpollPollerTest {
         assertThat(Packets.openDescriptors()).isEqualTo(before);
     }
 
-    /** A source in memory: a number of things to take. */
+    /** An in-memory source with a counter of pending items. */
     private static final class Memory implements Pollable {
         private final AtomicInteger things = new AtomicInteger();
         private volatile @Nullable Signal signal;

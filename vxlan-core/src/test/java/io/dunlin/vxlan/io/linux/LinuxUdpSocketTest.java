@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Two sockets of one port, on 127.0.0.1 and 127.0.0.2, as two nodes have it. */
+/** Uses two sockets with the same port on 127.0.0.1 and 127.0.0.2, like two nodes. */
 class LinuxUdpSocketTest {
     private static final IpAddress ONE = IpAddress.parse("127.0.0.1");
     private static final IpAddress TWO = IpAddress.parse("127.0.0.2");
@@ -237,13 +237,14 @@ class LinuxUdpSocketTest {
     @Test
     void smallPacketsOfManyFlowsComeToShareAPort() throws IOException {
         for (int flow = 0; flow < 8; flow++) {
-            // To a port that is open, or the kernel would answer each with an ICMP error (docs/adr/0009).
+            // Send to an open port; otherwise the kernel would reply to each datagram with an ICMP error
+            // (docs/adr/0009).
             sent.setFlow(Packets.append(sent, TWO, "packet"), flow);
         }
         for (int batch = 0; batch < 5000; batch++) {
             one.send(sent, 0, 8);
         }
-        // At another address, where nothing of the batches before can still arrive.
+        // Use another address, which no datagram of the earlier batches can reach.
         var peer = IpAddress.parse("127.0.0.4");
         try (var receiver = new DatagramSocket(one.localAddress().getPort(), peer.toInetAddress())) {
             receiver.setSoTimeout(10_000);
@@ -261,7 +262,7 @@ class LinuxUdpSocketTest {
         }
     }
 
-    /** As Linux wants ESP: a changed port is a changed mapping to it, and what comes late is lost. */
+    /** Linux requires this for ESP: it treats a new source port as a changed NAT mapping, and drops late packets. */
     @Test
     void datagramsForAPortOfThePeersOwnLeaveFromOnePortInTheirOrder() throws IOException {
         try (var receiver = new DatagramSocket(new InetSocketAddress(InetAddress.getByName("127.0.0.3"), 0))) {
@@ -338,7 +339,7 @@ class LinuxUdpSocketTest {
         assertThat(Allocation.whenWarm(this::exchange)).isZero();
     }
 
-    /** On loopback a datagram is there when the call that sent it returns. */
+    /** Sends and receives one batch. On loopback, a datagram is delivered before the send call returns. */
     private void exchange() throws IOException {
         sent.clear();
         received.clear();
@@ -355,7 +356,10 @@ class LinuxUdpSocketTest {
         two.receive(received);
     }
 
-    /** Each datagram arrives in a slot of its own: what leaves as one message stays one on loopback. */
+    /**
+     * Sends without offloads so that each datagram gets its own slot. Loopback would deliver a UDP_SEGMENT message
+     * unsegmented.
+     */
     private void sendOneByOne(int count) throws IOException {
         try (var plain = LinuxUdpSocket.open(THREE, two.localAddress().getPort(), 1, false)) {
             plain.send(sent, 0, count);
@@ -371,7 +375,7 @@ class LinuxUdpSocketTest {
         }
     }
 
-    /** Otherwise two nodes may chase a flow from worker to worker: see {@link SendingSockets}. */
+    /** Otherwise two nodes could keep moving a flow between workers; see {@link SendingSockets}. */
     @Test
     void aFlowHasOnePortWhicheverWorkerSendsIt() throws IOException {
         List<LinuxUdpSocket> workers = LinuxUdpSocket.openSharing(ONE, 0, 64, true, 3);

@@ -36,7 +36,7 @@ class NetworkNamespaceTest {
 
     @Test
     void entersTheNamespaceOfProcess() throws Exception {
-        TestNamespace.create().close(); // only where it may be entered
+        TestNamespace.create().close(); // skips the test without the privilege to enter namespaces
         var namespace = NetworkNamespace.ofProcess(ProcessHandle.current().pid());
         assertThat(namespace.call(() -> Files.readSymbolicLink(Path.of("/proc/thread-self/ns/net"))))
                 .isEqualTo(Files.readSymbolicLink(Path.of("/proc/self/ns/net")));

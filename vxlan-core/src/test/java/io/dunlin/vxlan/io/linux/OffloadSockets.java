@@ -12,14 +12,14 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Three sockets on loopback, a batch to send and one to receive, and what is expected of them: a fresh set for each test. */
+/** A per-test fixture with three loopback sockets, a send batch, a receive batch and the expected datagrams. */
 abstract class OffloadSockets {
     static final IpAddress ONE = IpAddress.parse("127.0.21.1");
     static final IpAddress TWO = IpAddress.parse("127.0.21.2");
     static final IpAddress THREE = IpAddress.parse("127.0.21.3");
     static final IpAddress IPV6 = IpAddress.parse("::1");
 
-    /** Largest payload over IPv4. */
+    /** The maximum UDP payload over IPv4, in bytes. */
     static final int LARGEST = 65_507;
 
     LinuxUdpSocket sender;
@@ -27,9 +27,9 @@ abstract class OffloadSockets {
     LinuxUdpSocket plain;
     PacketBatch sent;
     PacketBatch received;
-    /** What was appended to {@link #sent}, datagram by datagram. */
+    /** The datagrams appended to {@link #sent}. */
     final List<byte[]> expected = new ArrayList<>();
-    /** Slots that {@link #arrived} found them in. */
+    /** The number of slots, and thus messages, that the last {@link #arrived} received. */
     int messages;
 
     @BeforeEach
@@ -59,7 +59,9 @@ abstract class OffloadSockets {
         return index;
     }
 
-    /** A packet of 40 bytes of headers and some payload, cut; what is expected are heads with payload. */
+    /**
+     * Appends a segmented packet with 40 bytes of headers, and expects one datagram of head and payload per segment.
+     */
     int appendCut(IpAddress peer, int flow, int headBytes, int size, int payload) {
         byte[] packet = content(flow, 40 + payload);
         int index = Packets.append(sent, peer, packet);
@@ -78,7 +80,9 @@ abstract class OffloadSockets {
         return index;
     }
 
-    /** A super-packet that lies side by side as datagrams of {@code full} bytes, {@code total} in all. */
+    /**
+     * Appends a GSO packet stored as contiguous datagrams of {@code full} bytes each and {@code total} bytes overall.
+     */
     int appendSideBySide(IpAddress peer, int flow, int full, int total) {
         int before = 24;
         int head = 60;
@@ -111,7 +115,7 @@ abstract class OffloadSockets {
         return bytes;
     }
 
-    /** What arrives at a socket until it is {@code count} datagrams at least. */
+    /** Receives from a socket until at least {@code count} datagrams have arrived, and returns them. */
     List<byte[]> arrived(LinuxUdpSocket socket, int count) throws IOException {
         var all = new ArrayList<byte[]>();
         messages = 0;

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a datagram looks like on the underlay, for which a TUN device stands in here:
- *
+ * Checks the outer headers of datagrams, using a TUN device as the underlay:
  * <pre>
  *   LinuxUdpSocket in namespace dlt-… ── wire (10.66.0.2/24, fd66::2/64) ── this test reads and writes its packets
  * </pre>
@@ -39,7 +38,7 @@ class OuterHeaderTest {
         assumeTrue(Files.exists(Path.of("/dev/net/tun")), "needs /dev/net/tun");
         wire = TunDevice.named("wire")
                 .namespace(namespace.namespace())
-                .offloads(TunDevice.Offloads.NONE) // a wire: whole packets with complete checksums
+                .offloads(TunDevice.Offloads.NONE) // like a real wire: no GSO and complete checksums
                 .address(ADDRESS, 24)
                 .address(ADDRESS_6, 64)
                 .open();
@@ -50,7 +49,7 @@ class OuterHeaderTest {
         if (wire != null) {
             wire.close();
         }
-        if (namespace != null) { // not skipped
+        if (namespace != null) { // null if the test was skipped
             namespace.close();
             batch.close();
         }
@@ -119,7 +118,10 @@ class OuterHeaderTest {
         }
     }
 
-    /** Repeated: a device that does not wait for the kernel to finish its IPv6 address loses one such packet in four. */
+    /**
+     * Repeated, because one in four such packets is lost if the device does not wait for the kernel to finish setting
+     * up its IPv6 address.
+     */
     @RepeatedTest(10)
     void takesIpv6DatagramWithoutUdpChecksum() throws IOException {
         try (var socket = namespace.namespace().call(() -> LinuxUdpSocket.open(ADDRESS_6, 4789))) {
@@ -152,7 +154,7 @@ class OuterHeaderTest {
         return ByteBuffer.wrap(Packets.bytes(batch, 0));
     }
 
-    /** So that the socket's own setting shows. */
+    /** Changes the namespace's default TTL, so that the socket's own setting is distinguishable. */
     private void namespaceDefaultTtl() throws IOException {
         namespace.namespace().call(() -> Files.writeString(Path.of("/proc/sys/net/ipv4/ip_default_ttl"), "17"));
     }

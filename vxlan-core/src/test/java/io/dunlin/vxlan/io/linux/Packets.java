@@ -11,16 +11,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** What the tests of this package do with packets and descriptors. */
+/** Packet and descriptor utilities for this package's tests. */
 final class Packets {
-    /** Looks and waits before a test gives up: 20 s in all. */
+    /** The number of polls before a test gives up, 20 seconds in total. */
     private static final int MAX_POLLS = 200;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private Packets() {}
 
-    /** Receives something. */
+    /** A function that receives packets into a batch. */
     @FunctionalInterface
     interface Receiver {
         int receive(PacketBatch batch) throws IOException;
@@ -49,7 +49,7 @@ final class Packets {
         return new IpAddress(batch.peerHigh(index), batch.peerLow(index));
     }
 
-    /** Waits with {@code poller} until {@code batch} holds {@code count} packets of {@code source}. */
+    /** Polls until {@code batch} holds {@code count} packets from {@code source}. */
     static void receive(Poller poller, Receiver source, PacketBatch batch, int count) throws IOException {
         for (int i = 0; i < MAX_POLLS && batch.count() < count; i++) {
             if (poller.poll(POLL_NANOS) > 0) {
@@ -61,7 +61,7 @@ final class Packets {
         }
     }
 
-    /** The same with a poller of its own. */
+    /** Receives {@code count} packets using a temporary poller. */
     static void receive(Pollable watched, Receiver source, PacketBatch batch, int count) throws IOException {
         try (var poller = EpollPoller.open()) {
             poller.add(watched, now -> 0);
@@ -71,8 +71,8 @@ final class Packets {
     }
 
     /**
-     * Descriptors this process has open, of the kinds this package opens. Others come and go by themselves: pipes of child processes, jars
-     * of the class path.
+     * Counts this process's open descriptors of the kinds that this package opens. Other kinds, such as pipes to child
+     * processes and class path jars, change independently of the tests.
      */
     static long openDescriptors() throws IOException {
         long count = 0;
@@ -93,7 +93,7 @@ final class Packets {
                     || target.startsWith("/run/netns/")
                     || target.equals(TunDevice.CLONE_DEVICE);
         } catch (IOException e) {
-            return false; // closed meanwhile, or the listing's own
+            return false; // already closed, or the descriptor of the directory listing itself
         }
     }
 }

@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PortSpreadTest {
-    /** Batches that are enough to begin sharing, or to end it. */
+    /** Enough batches to start or stop port sharing. */
     private static final int LONG = 5000;
 
     private static final int SMALL = 100;
@@ -21,7 +21,10 @@ class PortSpreadTest {
                 .count();
     }
 
-    /** Returns the bits of the flows 0 to {@code flows - 1}, which have a socket each and fill the shared ones by turns. */
+    /**
+     * Returns the socket bits of flows 0 to {@code flows - 1}. Each has its own socket, and they map round-robin onto
+     * the shared sockets.
+     */
     private long bits(int flows) {
         return IntStream.range(0, flows).mapToLong(spread::bitOf).reduce(0, (one, other) -> one | other);
     }
@@ -32,7 +35,10 @@ class PortSpreadTest {
         }
     }
 
-    /** Sends one batch of five flows, where sharing saves a call, in every {@code period}; the others have one flow. */
+    /**
+     * Sends batches of one flow, except that every {@code period}-th batch has five flows, for which sharing saves one
+     * call.
+     */
     private void saveOneCallIn(int period) {
         for (int i = 0; i < 2 * LONG; i++) {
             send(tally, i % period == 0 ? 5 : 1, 1);
@@ -58,7 +64,7 @@ class PortSpreadTest {
         assertThat(portsOf64Flows()).isGreaterThan(35);
     }
 
-    /** Requests on many connections come so: in waves, with single packets between them. */
+    /** This is the pattern of requests on many connections: bursts with single packets in between. */
     @Test
     void aFewFullBatchesAmongManyWithOnePacketAreACrowd() {
         for (int i = 0; i < LONG / 10; i++) {

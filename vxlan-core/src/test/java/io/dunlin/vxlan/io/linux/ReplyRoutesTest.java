@@ -19,7 +19,7 @@ class ReplyRoutesTest {
             assumeTrue(Files.exists(Path.of("/dev/net/tun")), "needs /dev/net/tun");
             var routes = new ReplyRoutes(namespace.namespace(), "eth0", List.of(ADDRESS, ADDRESS_6));
             String before = namespace.json("rule", "show");
-            for (int i = 0; i < 2; i++) { // the second interface finds what the first has left
+            for (int i = 0; i < 2; i++) { // the second interface finds the rules that the first left behind
                 try (var _ = TunDevice.named("eth0")
                         .namespace(namespace.namespace())
                         .address(ADDRESS, 24)

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A network namespace that a test makes for itself, with loopback up, and removes. Its name carries the process id, so that two runs side
- * by side do not meet.
+ * A temporary network namespace with loopback up. Its name includes the process ID, so that concurrent test runs do not
+ * collide.
  */
 final class TestNamespace implements AutoCloseable {
     private static final AtomicInteger COUNT = new AtomicInteger();
@@ -19,7 +19,7 @@ final class TestNamespace implements AutoCloseable {
 
     private TestNamespace() {}
 
-    /** Skips the test where namespaces cannot be made. */
+    /** Creates a namespace, or skips the test if that is not possible. */
     static TestNamespace create() throws IOException, InterruptedException {
         var namespace = new TestNamespace();
         var made = Output.of("ip", "netns", "add", namespace.name);
@@ -36,7 +36,7 @@ final class TestNamespace implements AutoCloseable {
         return NetworkNamespace.named(name);
     }
 
-    /** Output of iproute2 inside the namespace. */
+    /** Runs {@code ip} in the namespace and returns its output. */
     String ip(String... arguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of("ip", "-n", name));
         command.addAll(List.of(arguments));
@@ -47,12 +47,14 @@ final class TestNamespace implements AutoCloseable {
         return output.text;
     }
 
-    /** Lets next to nothing pass from {@code device}: what is sent stays in the kernel, and fills the sender's buffer. */
+    /**
+     * Throttles {@code device} to almost nothing, so that sent packets stay in the kernel and fill the sender's buffer.
+     */
     void stall(String device) throws IOException, InterruptedException {
         stall(device, 1_000_000_000);
     }
 
-    /** @param queue bytes that stay in the kernel; more are dropped */
+    /** @param queue the number of bytes that the kernel queues before it drops packets */
     void stall(String device, int queue) throws IOException, InterruptedException {
         var output = Output.of(
                 "tc",
@@ -73,7 +75,7 @@ final class TestNamespace implements AutoCloseable {
         assumeTrue(output.exitCode == 0, () -> "needs tc and sch_tbf to stall a device: " + output.text);
     }
 
-    /** The same as JSON without blanks, to be searched. */
+    /** Runs {@code ip} in the namespace and returns its JSON output without spaces, for substring matching. */
     String json(String... arguments) throws IOException, InterruptedException {
         var all = new ArrayList<>(List.of("-j"));
         all.addAll(List.of(arguments));

@@ -18,8 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
+ * Tests a TUN device against the kernel of a network namespace.
  * <pre>
- *   this test ── TunDevice eth0 ──▶ namespace dlt-…: eth0 10.66.0.2/24, fd66::2/64; its kernel answers
+ *   this test ── TunDevice eth0 ──▶ namespace dlt-…: eth0 10.66.0.2/24, fd66::2/64; its kernel replies
  * </pre>
  */
 class TunDeviceTest {
@@ -39,7 +40,7 @@ class TunDeviceTest {
 
     @AfterEach
     void close() throws IOException {
-        if (namespace != null) { // not skipped
+        if (namespace != null) { // null if the test was skipped
             namespace.close();
             batch.close();
         }
@@ -73,7 +74,7 @@ class TunDeviceTest {
         assertThat(namespace.json("link", "show")).doesNotContain("eth0");
     }
 
-    /** The kernel takes IPv6 addresses away by default, and leaves IPv4's. */
+    /** By default the kernel removes IPv6 addresses, but not IPv4 addresses, when an interface goes down. */
     @Test
     void keepsItsAddressesWhenTheWorkloadSetsItDownAndUp() throws Exception {
         try (var _ = eth0().address(ADDRESS_6, 64).open()) {
@@ -87,7 +88,7 @@ class TunDeviceTest {
 
     @Test
     void kernelOfTheNamespaceAnswersEchoRequest() throws Exception {
-        // a kernel has been seen that does not even answer its own loopback, on one processor or on all (docs/adr/0009)
+        // One kernel was observed not to answer pings even on loopback, on one CPU or on all (docs/adr/0009).
         var ping = new ProcessBuilder(
                 "bash",
                 "-c",
@@ -111,7 +112,7 @@ class TunDeviceTest {
         }
     }
 
-    /** Left to itself the kernel would give it a link-local address and solicit routers within a second. */
+    /** By default the kernel would assign a link-local address and send router solicitations within a second. */
     @Test
     void saysNothingByItself() throws IOException {
         try (var device = eth0().address(ADDRESS_6, 64).open();
@@ -231,7 +232,7 @@ class TunDeviceTest {
         }
     }
 
-    /** Its namespace ends with the workload, whoever holds the device open: see {@link TunDevice}. */
+    /** An open device must not keep the workload's namespace alive; see {@link TunDevice}. */
     @Test
     void endsWithItsNamespace() throws Exception {
         try (var device = eth0().open();

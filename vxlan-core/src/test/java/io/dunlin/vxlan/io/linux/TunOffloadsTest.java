@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Two kernels talk TCP and UDP through two devices; this test is the cable between them, and looks at what passes.
- *
+ * Two namespaces exchange TCP and UDP traffic through two devices. The test acts as the cable between them and inspects
+ * the packets.
  * <pre>
  *   namespace: near 10.66.0.2, fd66::2 ── this test ── far 10.66.0.3, fd66::3 :namespace
  * </pre>
@@ -45,13 +45,13 @@ class TunOffloadsTest {
     private static final int BYTES = 3_000_000;
     private static final int TCP_PORT = 5001;
 
-    /** How the cable passes super-packets on. */
+    /** How the cable forwards GSO packets. */
     enum Cable {
-        /** As they are. */
+        /** Unchanged. */
         WHOLE,
-        /** In parts, as packets that were joined. */
+        /** As a chain of coalesced parts. */
         JOINED,
-        /** In segments. */
+        /** As individual segments. */
         CUT
     }
 
@@ -60,7 +60,7 @@ class TunOffloadsTest {
     private final PacketBatch batch = new PacketBatch(64, 65_535, 2048);
     private final PacketBatch parts = new PacketBatch(130, 65_535, 2048);
 
-    // what the cable has seen from the near side
+    // Statistics of the packets from the near side
     private int superPackets;
     private int partialChecksums;
     private int largest;
@@ -135,7 +135,7 @@ class TunOffloadsTest {
         }
     }
 
-    /** Where one side has no offloads the other's super-packets are cut for it, and its packets are ordinary ones. */
+    /** GSO packets are segmented for a device without offloads, and such a device emits only ordinary packets. */
     @ParameterizedTest
     @CsvSource({"NONE, TCP_AND_UDP", "TCP_AND_UDP, NONE", "NONE, NONE", "TCP, TCP"})
     void devicesOfAnyKindTalk(TunDevice.Offloads nearOffloads, TunDevice.Offloads farOffloads) throws Exception {
@@ -154,7 +154,7 @@ class TunOffloadsTest {
         }
     }
 
-    /** A program near sends to one far, which finds the same bytes. */
+    /** Sends data over TCP from the near side to the far side, and checks that it arrives unchanged. */
     private void transfer(String address, TunDevice near, TunDevice far, Cable cable) throws Exception {
         var content = new byte[BYTES];
         new Random(1).nextBytes(content);
@@ -219,7 +219,7 @@ class TunOffloadsTest {
         }
     }
 
-    /** Ten datagrams of 1,000 bytes and one of 7, in one call. */
+    /** Sends ten datagrams of 1,000 bytes and one of 7 bytes in a single call. */
     private void datagrams(String from, String to, TunDevice near, TunDevice far, Cable cable) throws Exception {
         var peer = IpAddress.parse(to);
         try (var sender = nearNamespace
@@ -251,7 +251,7 @@ class TunOffloadsTest {
         }
     }
 
-    // ---- the rest
+    // ---- limits and errors
 
     @ParameterizedTest
     @ValueSource(ints = {1280, 1450, 8950, 65_535})
@@ -268,7 +268,7 @@ class TunOffloadsTest {
         }
     }
 
-    /** Of an encrypted network: one segment more would not fit a call. */
+    /** With the overhead of an encrypted network, one more segment would not fit in a call. */
     @Test
     void aLargerEncapsulationMakesForSmallerSuperPackets() throws Exception {
         try (var device = TunDevice.named("eth0")
@@ -311,7 +311,7 @@ class TunOffloadsTest {
         }
     }
 
-    /** An IPv4 packet with 3,000 bytes of TCP payload, to be cut into segments of 1,000. */
+    /** Appends an IPv4 GSO packet with 3,000 bytes of TCP payload and a segment size of 1,000. */
     private int superPacket() {
         var packet = ByteBuffer.allocate(3040);
         packet.put((byte) 0x45).put((byte) 0).putShort((short) 3040).putInt(0);
@@ -383,7 +383,9 @@ class TunOffloadsTest {
         }
     }
 
-    /** The packet's headers with one segment's payload, and further parts for the others. */
+    /**
+     * Sends a GSO packet as a chain: the headers with the first segment's payload, then one part per further segment.
+     */
     private void sendInParts(int i, TunDevice to) {
         parts.clear();
         int start = batch.start(i);

@@ -21,13 +21,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What leaves as one message (UDP_SEGMENT) is many datagrams to whoever receives it. Loopback carries a message uncut: a socket that may
- * join finds it in one slot, so that slots count messages; one that may not is given its datagrams, cut by the kernel.
+ * Checks that a UDP_SEGMENT message reaches the receiver as separate datagrams. Loopback carries a message unsegmented.
+ * A socket with UDP_GRO receives it in one slot, so its slot count equals the message count. For a socket without
+ * UDP_GRO, the kernel segments the message.
  */
 class UdpOffloadsTest extends OffloadSockets {
     private static final int MOST = KernelRelease.here().mostDatagrams();
 
-    // ---- what becomes a message
+    // ---- grouping datagrams into messages
 
     @Test
     void datagramsOfOneSizeAndOnePeerAreOneMessage() throws IOException {
@@ -62,7 +63,7 @@ class UdpOffloadsTest extends OffloadSockets {
         assertThat(messagesOf(sizes)).isEqualTo(2);
         assertThat(messagesOf(LARGEST)).isOne();
         int half = LARGEST / 2;
-        messagesOf(half + 1, half); // a message, but too long for loopback to carry it uncut
+        messagesOf(half + 1, half); // one message, but too long for loopback to carry unsegmented
         assertThat(messagesOf(half + 1, half + 1)).isEqualTo(2);
     }
 
@@ -73,7 +74,7 @@ class UdpOffloadsTest extends OffloadSockets {
         assertThat(messagesOf(sizes)).isOne();
     }
 
-    /** The kernel cuts no datagram of no bytes off a message. */
+    /** UDP_SEGMENT cannot produce an empty datagram. */
     @Test
     void anEmptyDatagramIsAMessageOfItsOwn() throws IOException {
         assertThat(messagesOf(0, 0, 0)).isEqualTo(3);
@@ -92,7 +93,7 @@ class UdpOffloadsTest extends OffloadSockets {
         assertThat(arrived(plain, 2)).containsExactly(expected.get(2), expected.get(5));
     }
 
-    /** Their sockets differ, and with them the source ports. */
+    /** The flows use different sockets, and therefore different source ports. */
     @Test
     void flowsOfOtherSocketsAreMessagesOfTheirOwn() throws IOException {
         for (int i = 0; i < 8; i++) {
@@ -115,7 +116,9 @@ class UdpOffloadsTest extends OffloadSockets {
         assertThat(messages).isOne();
     }
 
-    /** Sends datagrams of those sizes, sees that they arrive in this order, and tells how many messages they were. */
+    /**
+     * Sends datagrams of the given sizes, checks that they arrive in order, and returns the number of messages used.
+     */
     private int messagesOf(int... sizes) throws IOException {
         sent.clear();
         expected.clear();
@@ -127,7 +130,7 @@ class UdpOffloadsTest extends OffloadSockets {
         return messages;
     }
 
-    // ---- super-packets that are cut
+    // ---- segmented GSO packets
 
     @Test
     void aCutSuperPacketIsOneMessage() throws IOException {
@@ -183,7 +186,7 @@ class UdpOffloadsTest extends OffloadSockets {
         assertThat(arrived(sender, 10)).containsExactlyElementsOf(expected);
     }
 
-    /** Where one peer takes it on another port, the same address is another goal. */
+    /** The same address with an explicit peer port is a different destination. */
     @Test
     void aPortOfItsOwnIsObeyed() throws IOException {
         try (var other = LinuxUdpSocket.open(TWO, 0)) {
@@ -210,7 +213,7 @@ class UdpOffloadsTest extends OffloadSockets {
                 .isEqualTo(128 / MOST + 2);
     }
 
-    /** Two pieces each: 1,024 segments are all that a call's iovecs can hold, and the next one flushes. */
+    /** Each segment needs two iovecs, so one call holds 1,024 segments and the next segment forces a flush. */
     @ParameterizedTest
     @ValueSource(ints = {1023, 1024, 1025, 2100})
     void moreSegmentsThanThereArePiecesAreSentInTurns(int segments) throws IOException {
@@ -228,16 +231,19 @@ class UdpOffloadsTest extends OffloadSockets {
     @Test
     void moreMessagesThanOneCallTakesAreSentInTurns() throws IOException {
         for (int size = 1; size <= 200; size++) {
-            append(TWO, 0, size); // each longer than the last: none joins another
+            append(TWO, 0, size); // increasing sizes, so that no two share a message
         }
         sender.send(sent, 0, 200);
         assertThat(arrived(joining, 200)).containsExactlyElementsOf(expected);
         assertThat(messages).isEqualTo(200);
     }
 
-    // ---- anything at all
+    // ---- random traffic
 
-    /** The order within a flow, and nothing lost, doubled or changed, whatever sizes, peers and flows follow each other. */
+    /**
+     * For any sequence of sizes, peers and flows, each flow keeps its order and no datagram is lost, duplicated or
+     * changed.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void keepsEachFlowWhatItIs(long seed) throws IOException {
@@ -278,7 +284,7 @@ class UdpOffloadsTest extends OffloadSockets {
         }
     }
 
-    /** An empty datagram names no flow; all others do in their first byte. */
+    /** Groups datagrams by the flow number in their first byte. Empty datagrams form their own group. */
     private static Map<Integer, List<byte[]>> byFlow(List<byte[]> datagrams) {
         return datagrams.stream()
                 .collect(Collectors.groupingBy(datagram -> datagram.length == 0 ? -1 : datagram[0] & 7));
@@ -317,7 +323,7 @@ class UdpOffloadsTest extends OffloadSockets {
         }
     }
 
-    /** More datagrams wait than a batch has room to tell apart: the rest stays in the socket. */
+    /** More datagrams are queued than a batch can hold, so the rest must stay in the socket. */
     @Test
     void aFloodOfJoinedMessagesDoesNotOverflowABatch() throws IOException {
         for (int i = 0; i < 200; i++) {

@@ -6,9 +6,12 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
 import org.junit.jupiter.api.Test;
 
-/** What the kernel refuses of a message is dropped datagram by datagram, and the rest arrives once. */
+/**
+ * Checks that when the kernel rejects a message, only the offending datagrams are dropped and the others arrive exactly
+ * once.
+ */
 class UdpRefusalsTest extends OffloadSockets {
-    /** A path MTU below the segment's size: the kernel refuses the message as a whole. */
+    /** The path MTU is below the segment size, so the kernel rejects the whole message. */
     @Test
     void whatIsTooBigIsDroppedDatagramByDatagramAndTheRestArrivesOnce() throws Exception {
         try (var namespace = TestNamespace.create()) {
@@ -40,7 +43,7 @@ class UdpRefusalsTest extends OffloadSockets {
         }
     }
 
-    /** Of the segments side by side the last one alone fits. */
+    /** Only the last of the contiguous segments fits the MTU. */
     @Test
     void whatIsTooBigSideBySideIsDroppedAndTheRestArrivesOnce() throws Exception {
         try (var namespace = TestNamespace.create()) {
@@ -62,7 +65,7 @@ class UdpRefusalsTest extends OffloadSockets {
         }
     }
 
-    /** The kernel drops it, and by default calls that success. */
+    /** By default the kernel reports success for a datagram that a full queue dropped. */
     @Test
     void whatAFullQueueDropsIsCounted() throws Exception {
         try (var namespace = TestNamespace.create();
@@ -77,11 +80,11 @@ class UdpRefusalsTest extends OffloadSockets {
         }
     }
 
-    /** An ICMP error fails the next call, whoever that is for. */
+    /** An ICMP error makes the next send call fail, whatever its destination. */
     @Test
     void whatAnotherPeerRefusedIsNotLostForTheNext() throws Exception {
         for (int i = 0; i < 20; i++) {
-            append(IpAddress.parse("127.0.21.99"), 0, 100); // nobody listens
+            append(IpAddress.parse("127.0.21.99"), 0, 100); // no socket is bound to this address
             sender.send(sent, 2 * i, 2 * i + 1);
             append(TWO, 0, 100);
             sender.send(sent, 2 * i + 1, 2 * i + 2);

@@ -43,7 +43,9 @@ class UnixDatagramTest {
         }
     }
 
-    /** Binds a socket to a name as the kernel takes it: a path with a zero behind it, or an abstract name with one in front. */
+    /**
+     * Binds a socket to a name in the kernel's format: a NUL-terminated path, or an abstract name with a leading NUL.
+     */
     private void receiveAt(String kernelsName) throws IOException {
         receiver = LinuxException.check(
                 SocketCalls.socket(state, SocketCalls.AF_UNIX, SocketCalls.SOCK_DGRAM, 0), "socket", "test");
@@ -97,7 +99,7 @@ class UnixDatagramTest {
             taken++;
         }
 
-        assertThat(taken).isBetween(1, 99_999); // net.unix.max_dgram_qlen, and the memory of a socket
+        assertThat(taken).isBetween(1, 99_999); // depends on net.unix.max_dgram_qlen and the socket buffer size
     }
 
     @Test

@@ -1,4 +1,7 @@
-/** Tests against the kernel this runs on. What needs root builds its own network namespace, or is skipped with the reason. */
+/**
+ * Tests against the running kernel. Tests that need root create their own network namespace, or are skipped with a
+ * reason.
+ */
 @NullMarked
 package io.dunlin.vxlan.io.linux;
 
