@@ -73,7 +73,10 @@ final class ClientKey {
 
     int hash(long seed) {
         long hash = mix(mix(mix(mix(mix(seed, clientHigh), clientLow), backendHigh), backendLow), ends);
-        return (int) (hash ^ hash >>> 32);
+        // A multiplication carries bits only upward, and the client's port is in the top bits of the last word. One
+        // more
+        // round spreads it over the low bits, which select the slot.
+        return (int) (mix(hash, 0) >>> 32);
     }
 
     private static long mix(long hash, long word) {

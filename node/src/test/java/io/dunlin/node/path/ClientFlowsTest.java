@@ -6,6 +6,7 @@ import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.TcpHeader;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -131,6 +132,18 @@ class ClientFlowsTest {
                 now += 10_000; // all are forgotten
                 model.clear();
             }
+        }
+    }
+
+    @Test
+    void thePortsOfOneClientSpreadOverTheSlots() {
+        for (long seed = 0; seed < 20; seed++) {
+            var slots = new BitSet();
+            for (int port = 0; port <= 0xffff; port++) {
+                slots.set(client(port).hash(seed) & 0xffff);
+            }
+            // A random function reaches 1 - 1/e of the slots, about 41,400.
+            assertThat(slots.cardinality()).as("slots with seed %d", seed).isGreaterThan(35_000);
         }
     }
 
