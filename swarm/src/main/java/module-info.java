@@ -6,4 +6,7 @@ module io.dunlin.swarm {
     requires static transitive org.jspecify;
 
     exports io.dunlin.swarm;
+
+    opens io.dunlin.swarm.overlay to
+            com.fasterxml.jackson.databind;
 }

@@ -1,6 +1,6 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.daemon.api.spec.HostAddresses;
 import io.dunlin.daemon.errors.BadInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -32,13 +32,10 @@ final class AddressOptions {
             description = "The UDP port of data paths, 1024 to 49151. Default: 4789, or what the swarm has.")
     private @Nullable Integer dataPathPort;
 
-    void addTo(ObjectNode request) {
+    HostAddresses given() {
         if (dataPathPort != null && (dataPathPort < 1024 || dataPathPort > 49_151)) {
             throw new BadInput("--data-path-port " + dataPathPort + ": allowed are 1024 to 49151");
         }
-        request.put("advertise", advertise)
-                .put("listen", listen)
-                .put("dataPath", dataPath)
-                .put("dataPathPort", dataPathPort);
+        return new HostAddresses(advertise, listen, dataPath, dataPathPort);
     }
 }

@@ -1,7 +1,12 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.output.NetworkText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
+import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
+import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
+import io.dunlin.daemon.api.spec.EndpointJson;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.vxlan.wire.Cidr;
@@ -43,8 +48,9 @@ final class EndpointCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            EndpointsReply endpoints = node.endpoints(network);
-            return answer(endpoints, endpoints.endpoints(), EndpointsReply.Endpoint::name, endpoints.lines());
+            EndpointsReply endpoints = node.send(new ListEndpoints(network));
+            return answer(
+                    endpoints, endpoints.endpoints(), EndpointsReply.Endpoint::name, NetworkText.endpoints(endpoints));
         }
     }
 
@@ -158,14 +164,12 @@ final class EndpointCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            EndpointsReply attached = node.attachEndpoint(
-                    network(),
-                    asked,
-                    hasGateway,
+            EndpointsReply attached = node.sendAndWait(
+                    new AttachEndpoint(network(), EndpointJson.of(asked, hasGateway)),
                     () -> say(
                             "the node is still attaching it: it waits for an address (Ctrl-C ends this command and not"
                                     + " what the node does)"));
-            return new Answer(attached, attached.lines());
+            return new Answer(attached, NetworkText.endpoints(attached));
         }
     }
 
@@ -185,7 +189,7 @@ final class EndpointCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            EndpointsReply before = node.detachEndpoint(network(), endpoint);
+            EndpointsReply before = node.send(new DetachEndpoint(network(), endpoint));
             return new Answer(before, List.of("detached: " + endpoint));
         }
     }

@@ -2,6 +2,9 @@ package io.dunlin.cli;
 
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
+import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
+import io.dunlin.daemon.api.spec.EndpointJson;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.wire.PrintableText;
@@ -66,8 +69,9 @@ final class ExecCommand implements Callable<Integer> {
             try (var node = ControlClient.connect(socket)) {
                 EndpointSpec endpoint = EndpointSpec.named(name)
                         .namespace(NAMESPACES.resolve(name).toString());
-                EndpointsReply attached =
-                        node.attachEndpoint(network.given(), endpoint, hasGateway, () -> say("waits for an address"));
+                EndpointsReply attached = node.sendAndWait(
+                        new AttachEndpoint(network.given(), EndpointJson.of(endpoint, hasGateway)),
+                        () -> say("waits for an address"));
                 String waits = attached.endpoints().getFirst().waitsFor();
                 if (waits != null) {
                     throw new BadInput("the program has no network: " + waits);
@@ -87,7 +91,7 @@ final class ExecCommand implements Callable<Integer> {
 
     private void end(Path socket, String name) {
         try (var node = ControlClient.connect(socket)) {
-            var _ = node.detachEndpoint(network.given(), name);
+            var _ = node.send(new DetachEndpoint(network.given(), name));
         } catch (BadInput | IOException e) {
             // it was not attached, or the node has ended, and the endpoint with it
         }

@@ -1,6 +1,5 @@
 package io.dunlin.cli;
 
-import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.lb.LegalName;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +36,11 @@ final class HostName {
 
     /** Makes a name for a node that runs beside others of this host, or where others ran a moment ago: the host's, and an ending. */
     static String temporary() {
-        String ending = "-" + Identifiers.next(new SecureRandom()).substring(0, ENDING);
+        var random = new SecureRandom();
+        var ending = new StringBuilder("-");
+        for (int i = 0; i < ENDING; i++) {
+            ending.append(Character.forDigit(random.nextInt(Character.MAX_RADIX), Character.MAX_RADIX));
+        }
         String host = legal(ofThisHost());
         return legal(host.substring(0, Math.min(host.length(), LONGEST - ending.length())) + ending);
     }

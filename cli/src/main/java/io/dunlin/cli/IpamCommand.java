@@ -1,10 +1,12 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.output.NetworkText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.PoolsReply;
+import io.dunlin.daemon.api.request.NodeRequests.GetPools;
+import io.dunlin.daemon.api.request.NodeRequests.ReclaimAddresses;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -29,8 +31,8 @@ final class IpamCommand extends CommandGroup {
     static final class Ls extends Question {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            PoolsReply pools = node.pools();
-            return new Answer(pools, pools.lines());
+            PoolsReply pools = node.send(new GetPools());
+            return new Answer(pools, NetworkText.pools(pools));
         }
     }
 
@@ -47,10 +49,10 @@ final class IpamCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            int endpoints = node.reclaim(gone);
+            PoolsReply.Reclaimed reclaimed = node.send(new ReclaimAddresses(gone));
             return new Answer(
-                    Map.of("endpoints", endpoints),
-                    List.of("free again: the addresses of " + endpoints + " endpoints of node " + gone));
+                    reclaimed,
+                    List.of("free again: the addresses of " + reclaimed.endpoints() + " endpoints of node " + gone));
         }
     }
 }

@@ -1,10 +1,13 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.output.NetworkText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.KeysReply;
+import io.dunlin.daemon.api.request.NodeRequests.GetKeys;
+import io.dunlin.daemon.api.request.NodeRequests.RevealKeys;
+import io.dunlin.daemon.api.request.NodeRequests.RotateKeys;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code overlay-node keys}: the keys of a running node's encrypted networks. */
@@ -26,8 +29,8 @@ final class KeysCommand extends CommandGroup {
     static final class Ls extends Question {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            KeysReply keys = node.keys();
-            return new Answer(keys, List.of(keys.text()));
+            KeysReply keys = node.send(new GetKeys());
+            return new Answer(keys, List.of(NetworkText.keys(keys)));
         }
     }
 
@@ -40,8 +43,8 @@ final class KeysCommand extends CommandGroup {
     static final class Rotate extends Question {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            KeysReply before = node.rotate();
-            return new Answer(before, List.of("new keys are asked for; so far: " + before.text()));
+            KeysReply before = node.send(new RotateKeys());
+            return new Answer(before, List.of("new keys are asked for; so far: " + NetworkText.keys(before)));
         }
     }
 
@@ -60,8 +63,8 @@ final class KeysCommand extends CommandGroup {
     static final class Wireshark extends Question {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            List<String> lines = node.reveal();
-            return new Answer(Map.of("lines", lines), lines);
+            KeysReply.Revealed keys = node.send(new RevealKeys());
+            return new Answer(keys, keys.lines());
         }
     }
 }

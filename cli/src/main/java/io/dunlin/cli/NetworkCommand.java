@@ -1,9 +1,13 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.daemon.api.NetworkJson;
+import io.dunlin.cli.output.NetworkText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.NetworksReply;
+import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
+import io.dunlin.daemon.api.request.NetworkRequests.ListNetworks;
+import io.dunlin.daemon.api.request.NetworkRequests.RemoveNetwork;
+import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
+import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.node.NetworkSpec;
@@ -48,8 +52,8 @@ final class NetworkCommand extends CommandGroup {
     static final class Ls extends ListQuestion {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            NetworksReply networks = node.networks();
-            return answer(networks, networks.networks(), NetworksReply.Network::name, networks.lines());
+            NetworksReply networks = node.send(new ListNetworks(null));
+            return answer(networks, networks.networks(), NetworksReply.Network::name, NetworkText.table(networks));
         }
     }
 
@@ -160,52 +164,39 @@ final class NetworkCommand extends CommandGroup {
             return options.contains(ENCRYPTED);
         }
 
-        private ObjectNode request() {
-            ObjectNode network = NetworkJson.toJson(asked);
-            if (options.contains(GATEWAY)) {
-                network.put("gateway", true);
-            }
-            if (isAttachable) {
-                network.put("attachable", true);
-            }
-            if (isIngress) {
-                network.put("ingress", true);
-            }
-            if (!gateways.isEmpty()) {
-                gateways.forEach(network.putArray("gateways")::add);
-            }
-            if (!ranges.isEmpty()) {
-                ranges.forEach(network.putArray("ranges")::add);
-            }
-            if (!labels.isEmpty()) {
-                labels.forEach(network.putObject("labels")::put);
-            }
-            options.stream().filter(option -> option.startsWith(UNDERLAY_MTU)).forEach(option -> {
+        private CreateNetwork request() {
+            var swarm = new NetworkJson.SwarmOptions(gateways, ranges, isIngress, labels, underlayMtu());
+            return new CreateNetwork(NetworkJson.of(asked, options.contains(GATEWAY), isAttachable, swarm));
+        }
+
+        /** Returns the last MTU given with {@code --opt}, or 0 if there is none. */
+        private int underlayMtu() {
+            int bytes = 0;
+            for (String option : options) {
                 try {
-                    network.put("underlayMtu", Integer.parseInt(option.substring(UNDERLAY_MTU.length())));
+                    bytes = option.startsWith(UNDERLAY_MTU)
+                            ? Integer.parseInt(option.substring(UNDERLAY_MTU.length()))
+                            : bytes;
                 } catch (NumberFormatException e) {
                     throw new BadInput("--opt " + option + ": allowed are whole numbers of bytes", e);
                 }
-            });
-            ObjectNode request = request("create-network");
-            request.set("network", network);
-            return request;
+            }
+            return bytes;
         }
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            NetworksReply made = node.ask(
+            NetworksReply made = node.sendAndWait(
                     request(),
-                    NetworksReply.class,
                     () -> say("the node is still making it: it asks the cluster for a network of that name (Ctrl-C ends"
                             + " this command and not what the node does)"));
             warn(node, made);
-            return new Answer(made, made.lines());
+            return new Answer(made, NetworkText.table(made));
         }
 
         private void warn(ControlClient node, NetworksReply made) {
             try {
-                UnderlayWarnings underlay = UnderlayWarnings.of(node.status());
+                UnderlayWarnings underlay = UnderlayWarnings.of(node.send(new GetStatus()));
                 made.networks().forEach(each -> underlay.about(each).forEach(this::say));
             } catch (IOException | BadInput | IllegalArgumentException e) { // the network has been created all the same
                 say("warning: cannot compare the network with the underlay: " + OneLine.of(e));
@@ -233,15 +224,13 @@ final class NetworkCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            NetworksReply.Network found = node.networks().networks().stream()
+            NetworksReply.Network found = node.send(new ListNetworks(null)).networks().stream()
                     .filter(each -> each.isCalled(network))
                     .findFirst()
                     .orElseThrow(() -> new BadInput(
                             "network " + network + " not found: \"overlay-node network ls\" shows those there are"));
             var alone = new NetworksReply(List.of(found));
-            var lines = new ArrayList<>(alone.lines());
-            lines.addAll(found.attachedLines());
-            return new Answer(alone, alone.networks(), lines);
+            return new Answer(alone, alone.networks(), NetworkText.details(found));
         }
     }
 
@@ -263,7 +252,7 @@ final class NetworkCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            NetworksReply before = isForced ? node.forceRemoveNetwork(network) : node.removeNetwork(network);
+            NetworksReply before = node.send(new RemoveNetwork(network, isForced));
             return new Answer(before, List.of("removed: " + network));
         }
     }

@@ -1,8 +1,12 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.cli.output.SwarmText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.NodesReply;
+import io.dunlin.daemon.api.request.MemberRequests.ListNodes;
+import io.dunlin.daemon.api.request.MemberRequests.RemoveNode;
+import io.dunlin.daemon.api.request.MemberRequests.UpdateNode;
+import io.dunlin.daemon.api.request.Request;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,10 +36,6 @@ import picocli.CommandLine.Parameters;
         footer = {"  overlay-node node ls", "  overlay-node node promote host2", "  overlay-node node rm --force host3"
         })
 final class NodeCommand extends CommandGroup {
-    /** Adds the field only when it is set, so that a node of an earlier version understands the rest. */
-    private static ObjectNode forced(ObjectNode request, boolean isForced) {
-        return isForced ? request.put("force", true) : request;
-    }
 
     @Command(
             name = "ls",
@@ -49,8 +49,8 @@ final class NodeCommand extends CommandGroup {
     static final class Ls extends ListQuestion {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            NodesReply nodes = node.ask(request("nodes"), NodesReply.class, () -> {});
-            return answer(nodes, nodes.nodes(), NodesReply.Node::id, nodes.lines(), nodes.warnings());
+            NodesReply nodes = node.sendAndWait(new ListNodes(null));
+            return answer(nodes, nodes.nodes(), NodesReply.Node::id, SwarmText.nodes(nodes), SwarmText.warnings(nodes));
         }
     }
 
@@ -59,7 +59,7 @@ final class NodeCommand extends CommandGroup {
         @Parameters(paramLabel = "NODE", arity = "1..*", description = "Names or ids of nodes, or self.")
         private List<String> nodes = new ArrayList<>();
 
-        abstract ObjectNode about(String node);
+        abstract Request<NodesReply> about(String node);
 
         /** Returns what to print for a node once it is done. */
         abstract List<String> lines(NodesReply.Node node);
@@ -73,8 +73,7 @@ final class NodeCommand extends CommandGroup {
         final Answer ask(ControlClient control) throws IOException {
             var all = new ArrayList<NodesReply.Node>();
             for (String each : nodes) {
-                for (NodesReply.Node node :
-                        control.ask(about(each), NodesReply.class, () -> {}).nodes()) {
+                for (NodesReply.Node node : control.sendAndWait(about(each)).nodes()) {
                     all.add(node);
                     if (endsManagerRole(node)) {
                         say(node.name() + " may still have the swarm's root CA key. To lock it out as a manager, run"
@@ -103,13 +102,13 @@ final class NodeCommand extends CommandGroup {
         }
 
         @Override
-        ObjectNode about(String node) {
-            return request("nodes").put("node", node);
+        Request<NodesReply> about(String node) {
+            return new ListNodes(node);
         }
 
         @Override
         List<String> lines(NodesReply.Node node) {
-            return node.lines();
+            return SwarmText.details(node);
         }
     }
 
@@ -125,8 +124,8 @@ final class NodeCommand extends CommandGroup {
         private boolean isForced;
 
         @Override
-        ObjectNode about(String node) {
-            return forced(request("update-node").put("node", node).put("role", "manager"), isForced);
+        Request<NodesReply> about(String node) {
+            return UpdateNode.ofRole(node, "manager", isForced);
         }
 
         @Override
@@ -149,8 +148,8 @@ final class NodeCommand extends CommandGroup {
         private boolean isForced;
 
         @Override
-        ObjectNode about(String node) {
-            return forced(request("update-node").put("node", node).put("role", "worker"), isForced);
+        Request<NodesReply> about(String node) {
+            return UpdateNode.ofRole(node, "worker", isForced);
         }
 
         @Override
@@ -190,14 +189,8 @@ final class NodeCommand extends CommandGroup {
         private List<String> without = new ArrayList<>();
 
         @Override
-        ObjectNode about(String node) {
-            ObjectNode request = request("update-node")
-                    .put("node", node)
-                    .put("availability", availability)
-                    .put("role", role);
-            labels.forEach(request.putObject("labels")::put);
-            without.forEach(request.putArray("withoutLabels")::add);
-            return forced(request, isForced);
+        Request<NodesReply> about(String node) {
+            return new UpdateNode(node, role, availability, labels, without, isForced);
         }
 
         @Override
@@ -228,8 +221,8 @@ final class NodeCommand extends CommandGroup {
         private boolean isForced;
 
         @Override
-        ObjectNode about(String node) {
-            return request("remove-node").put("node", node).put("force", isForced);
+        Request<NodesReply> about(String node) {
+            return new RemoveNode(node, isForced);
         }
 
         @Override

@@ -1,7 +1,5 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
@@ -60,11 +58,6 @@ abstract class Question implements Callable<Integer> {
     void check() {}
 
     abstract Answer ask(ControlClient node) throws IOException;
-
-    /** Begins a request. */
-    static ObjectNode request(String what) {
-        return JsonNodeFactory.instance.objectNode().put("ask", what);
-    }
 
     /** Beside the answer, for people. */
     final void say(String line) {

@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ReloadReply;
+import io.dunlin.daemon.api.request.NodeRequests.Reload;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +27,9 @@ final class ReloadCommand extends Question {
 
     @Override
     Answer ask(ControlClient node) throws IOException {
-        ReloadReply reply = node.reload(
-                check, () -> say("the node is still at it (Ctrl-C ends this command and not what the node does)"));
+        ReloadReply reply = node.sendAndWait(
+                new Reload(check),
+                () -> say("the node is still at it (Ctrl-C ends this command and not what the node does)"));
         var lines = new ArrayList<>(reply.lines());
         if (check) {
             lines.addFirst("with \"overlay-node reload\":");

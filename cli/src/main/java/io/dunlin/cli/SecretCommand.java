@@ -1,8 +1,12 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.cli.output.SwarmText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.SecretsReply;
+import io.dunlin.daemon.api.request.Request;
+import io.dunlin.daemon.api.request.SecretRequests.CreateSecret;
+import io.dunlin.daemon.api.request.SecretRequests.ListSecrets;
+import io.dunlin.daemon.api.request.SecretRequests.RemoveSecret;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.swarm.SwarmSecret;
@@ -13,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -71,11 +76,8 @@ final class SecretCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            SecretsReply made = send(
-                    node,
-                    request("create-secret")
-                            .put("secret", name)
-                            .put("data", Base64.getEncoder().encodeToString(content)));
+            SecretsReply made =
+                    node.sendAndWait(new CreateSecret(name, Base64.getEncoder().encodeToString(content)));
             return new Answer(made, List.of(made.secrets().getFirst().id()));
         }
     }
@@ -87,8 +89,8 @@ final class SecretCommand extends CommandGroup {
     static final class Ls extends ListQuestion {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            SecretsReply all = send(node, request("secrets"));
-            return answer(all, all.secrets(), SecretsReply.Secret::id, all.lines());
+            SecretsReply all = node.sendAndWait(new ListSecrets(null));
+            return answer(all, all.secrets(), SecretsReply.Secret::id, SwarmText.secrets(all));
         }
     }
 
@@ -97,10 +99,11 @@ final class SecretCommand extends CommandGroup {
         @Parameters(paramLabel = "SECRET", arity = "1..*", description = "Names or ids of secrets.")
         private List<String> secrets = new ArrayList<>();
 
-        final SecretsReply askEach(ControlClient node, String what) throws IOException {
+        final SecretsReply askEach(ControlClient node, Function<String, Request<SecretsReply>> request)
+                throws IOException {
             var all = new ArrayList<SecretsReply.Secret>();
             for (String secret : secrets) {
-                all.addAll(send(node, request(what).put("secret", secret)).secrets());
+                all.addAll(node.sendAndWait(request.apply(secret)).secrets());
             }
             return new SecretsReply(all);
         }
@@ -121,8 +124,8 @@ final class SecretCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            SecretsReply found = askEach(node, "secrets");
-            return new Answer(found, found.secrets(), found.lines());
+            SecretsReply found = askEach(node, ListSecrets::new);
+            return new Answer(found, found.secrets(), SwarmText.secrets(found));
         }
     }
 
@@ -133,15 +136,11 @@ final class SecretCommand extends CommandGroup {
     static final class Rm extends OfSecrets {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            var _ = askEach(node, "secrets"); // a mistyped name removes none of the others
-            SecretsReply removed = askEach(node, "remove-secret");
+            var _ = askEach(node, ListSecrets::new); // a mistyped name removes none of the others
+            SecretsReply removed = askEach(node, RemoveSecret::new);
             return new Answer(
                     removed,
                     removed.secrets().stream().map(SecretsReply.Secret::name).toList());
         }
-    }
-
-    private static SecretsReply send(ControlClient node, ObjectNode request) throws IOException {
-        return node.ask(request, SecretsReply.class, () -> {});
     }
 }

@@ -1,9 +1,16 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.daemon.api.PublishedChange;
+import io.dunlin.cli.output.ServiceText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
+import io.dunlin.daemon.api.request.ServiceRequests.DrainBackend;
+import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
+import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
+import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
+import io.dunlin.daemon.api.spec.PublishedChange;
+import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.api.spec.TaskInputs;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.lb.Service;
@@ -13,7 +20,6 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.overlay.HealthParts;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -207,15 +213,14 @@ final class ServiceCommand extends CommandGroup {
         private ServiceSpec asked;
 
         /** Null: nothing is to run. */
-        private @Nullable ObjectNode running;
+        private @Nullable TaskChange running;
 
         @Override
         void check() {
             var command = TaskCommand.of(spec.commandLine().getParseResult().originalArgs(), words, name);
             boolean isGlobal = "global".equalsIgnoreCase(mode);
             boolean isOfTasks = isGlobal || "replicated".equalsIgnoreCase(mode);
-            running = command.toJson(
-                    describe(isGlobal), isOfTasks, Path.of("").toAbsolutePath().toString());
+            running = command.checked(taskChange(command, isGlobal), isOfTasks);
             String endpoints = Stream.of(endpointMode, isOfTasks ? null : mode)
                     .filter(Objects::nonNull)
                     .findFirst()
@@ -236,29 +241,25 @@ final class ServiceCommand extends CommandGroup {
                         timeout == null ? null : time("--health-timeout", timeout),
                         retries);
                 asked = parts.of(spec);
-                PublishedPort.check(asked, PublishedChange.ports(published));
+                PublishedPort.check(asked, PublishedChange.parse(published));
             } catch (IllegalArgumentException e) {
                 throw new BadInput(String.valueOf(e.getMessage()), e);
             }
         }
 
-        private ObjectNode describe(boolean isGlobal) {
-            ObjectNode json = tasks.toJson();
-            TaskOptions.list(json, "environment", environment);
-            TaskOptions.list(json, "mounts", TaskOptions.mounts(mounts));
-            TaskOptions.list(json, "secrets", secrets);
-            TaskOptions.list(json, "constraints", constraints);
-            TaskOptions.list(json, "spread", TaskOptions.spread(preferences));
-            return isGlobal ? json.put("everyNode", true) : json;
+        private TaskChange taskChange(TaskCommand command, boolean isGlobal) {
+            return new TaskChange(
+                    command.workload(),
+                    TaskInputs.adding(environment, TaskOptions.mounts(mounts), secrets),
+                    tasks.process(command.defaultDirectory()),
+                    tasks.placement(isGlobal, constraints, List.of(), preferences),
+                    tasks.rollout());
         }
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            return answer(node.createService(
-                    network(),
-                    asked,
-                    PublishedChange.ports(published),
-                    running,
+            return answer(node.sendAndWait(
+                    CreateService.of(network(), asked, PublishedChange.parse(published), running),
                     () -> say(
                             "the node is still making it: it waits for the network's owner, as long as its pools' patience is"
                                     + " (Ctrl-C ends this command and not what the node does)")));
@@ -273,14 +274,12 @@ final class ServiceCommand extends CommandGroup {
     static final class Ls extends ListQuestion {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            ServicesReply services = node.services();
+            ServicesReply services = node.send(new ListServices());
             return answer(
                     services,
                     services.services(),
                     ServicesReply.Service::name,
-                    services.services().stream()
-                            .map(ServicesReply.Service::text)
-                            .toList());
+                    services.services().stream().map(ServiceText::summary).toList());
         }
     }
 
@@ -300,7 +299,7 @@ final class ServiceCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            return answer(node.inspectService(network(), service()));
+            return answer(node.send(new InspectService(network(), service())));
         }
     }
 
@@ -312,9 +311,10 @@ final class ServiceCommand extends CommandGroup {
     static final class Rm extends OfService {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            ServicesReply before = node.removeService(network(), service());
+            ServicesReply before = node.send(new RemoveService(network(), service()));
             return new Answer(
-                    before, List.of("removed: " + before.services().getFirst().text()));
+                    before,
+                    List.of("removed: " + ServiceText.summary(before.services().getFirst())));
         }
     }
 
@@ -362,10 +362,8 @@ final class ServiceCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            return answer(
-                    resume
-                            ? node.resume(network(), service(), backend)
-                            : node.drain(network(), service(), backend, time));
+            return answer(node.send(
+                    new DrainBackend(network(), service(), backend, resume ? null : time.toMillis(), resume)));
         }
     }
 
@@ -379,6 +377,6 @@ final class ServiceCommand extends CommandGroup {
 
     static Question.Answer answer(ServicesReply one) {
         return new Question.Answer(
-                one, one.services(), one.services().getFirst().lines());
+                one, one.services(), ServiceText.details(one.services().getFirst()));
     }
 }

@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.OutputReply;
+import io.dunlin.daemon.api.request.ServiceRequests.GetTaskOutput;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import java.io.IOException;
@@ -47,7 +48,7 @@ final class ServiceLogsCommand extends ServiceCommand.OfService {
 
     @Override
     Answer ask(ControlClient node) throws IOException {
-        OutputReply output = node.output(network(), service(), lines == null ? MOST : lines, positions);
+        OutputReply output = node.send(new GetTaskOutput(network(), service(), lines, positions));
         var text = new ArrayList<String>();
         for (OutputReply.Output task : output.tasks()) {
             List<String> own = task.text().lines().toList();

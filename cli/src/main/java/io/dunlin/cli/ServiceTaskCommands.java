@@ -1,9 +1,13 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.dunlin.cli.output.ServiceText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.TasksReply;
+import io.dunlin.daemon.api.request.ServiceRequests.ListTasks;
+import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
+import io.dunlin.daemon.api.spec.PublishedChange;
+import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -36,9 +40,11 @@ final class ServiceTaskCommands {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            TasksReply tasks = node.tasks(network(), service());
+            TasksReply tasks = node.send(new ListTasks(network(), service()));
             return new Answer(
-                    tasks, tasks.tasks(), tasks.lines(InstantSource.system().millis()));
+                    tasks,
+                    tasks.tasks(),
+                    ServiceText.tasks(tasks, InstantSource.system().millis()));
         }
     }
 
@@ -69,13 +75,14 @@ final class ServiceTaskCommands {
         Answer ask(ControlClient node) throws IOException {
             var all = new ArrayList<ServicesReply.Service>();
             for (Map.Entry<String, Integer> each : counts.entrySet()) {
-                var change = JsonNodeFactory.instance.objectNode().put("replicas", each.getValue());
-                all.addAll(node.updateTasks(network(), each.getKey(), change).services());
+                var request = UpdateService.of(
+                        network(), each.getKey(), PublishedChange.NONE, TaskChange.scale(each.getValue()));
+                all.addAll(node.send(request).services());
             }
             return new Answer(
                     new ServicesReply(all),
                     all,
-                    all.stream().map(ServicesReply.Service::text).toList());
+                    all.stream().map(ServiceText::summary).toList());
         }
     }
 
@@ -86,7 +93,7 @@ final class ServiceTaskCommands {
     static final class Rollback extends ServiceCommand.OfService {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            return ServiceCommand.answer(node.updateTasks(network(), service(), null));
+            return ServiceCommand.answer(node.send(UpdateService.rollBack(network(), service())));
         }
     }
 }

@@ -1,8 +1,11 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.daemon.api.PublishedChange;
 import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
+import io.dunlin.daemon.api.spec.PublishedChange;
+import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.api.spec.TaskInputs;
+import io.dunlin.daemon.api.spec.TaskWorkload;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -104,44 +107,32 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
     @Option(names = "--constraint-rm", paramLabel = "CONDITION", description = "A condition that no longer holds.")
     private List<String> withoutConstraints = new ArrayList<>();
 
-    @SuppressWarnings("NullAway.Init") // check() sets it
-    private ObjectNode running;
+    private TaskChange taskChange = TaskChange.NONE;
+    private PublishedChange portChange = PublishedChange.NONE;
 
     @Override
     void check() {
-        running = tasks.toJson();
-        if (image != null) {
-            running.put("image", image);
-        }
-        if (arguments != null) {
-            ShellWords.split(arguments).forEach(running.putArray("arguments")::add);
-        }
-        if (isForced) {
-            running.put("force", true);
-        }
-        TaskOptions.list(running, "mounts", TaskOptions.mounts(mounts));
-        TaskOptions.list(running, "withoutMounts", withoutMounts);
-        TaskOptions.list(running, "environment", environment);
-        TaskOptions.list(running, "withoutEnvironment", withoutEnvironment);
-        TaskOptions.list(running, "secrets", secrets);
-        TaskOptions.list(running, "withoutSecrets", withoutSecrets);
-        TaskOptions.list(running, "constraints", constraints);
-        TaskOptions.list(running, "withoutConstraints", withoutConstraints);
-        if (added.isEmpty() && removed.isEmpty() && running.isEmpty()) {
+        taskChange = new TaskChange(
+                new TaskWorkload(null, image, arguments == null ? null : ShellWords.split(arguments), isForced),
+                new TaskInputs(
+                        environment,
+                        withoutEnvironment,
+                        TaskOptions.mounts(mounts),
+                        withoutMounts,
+                        secrets,
+                        withoutSecrets),
+                tasks.process(null),
+                tasks.placement(false, constraints, withoutConstraints, List.of()),
+                tasks.rollout());
+        portChange = new PublishedChange(PublishedChange.parse(added), PublishedChange.parse(removed));
+        if (portChange.equals(PublishedChange.NONE) && taskChange.equals(TaskChange.NONE)) {
             throw new BadInput("nothing is to change: give --publish-add, --publish-rm, --image or another option");
         }
-        var _ = change();
-    }
-
-    private PublishedChange change() {
-        return new PublishedChange(PublishedChange.ports(added), PublishedChange.ports(removed));
     }
 
     @Override
     Answer ask(ControlClient node) throws IOException {
-        return ServiceCommand.answer(
-                running.isEmpty()
-                        ? node.publish(network(), service(), change())
-                        : node.updateService(network(), service(), change(), running));
+        TaskChange changed = taskChange.equals(TaskChange.NONE) ? null : taskChange;
+        return ServiceCommand.answer(node.send(UpdateService.of(network(), service(), portChange, changed)));
     }
 }

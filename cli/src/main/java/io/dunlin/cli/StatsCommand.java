@@ -1,8 +1,10 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.output.NetworkText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.reply.StatsReply;
+import io.dunlin.daemon.api.request.NodeRequests.GetStats;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.vxlan.io.Traffic;
 import java.io.IOException;
@@ -24,7 +26,7 @@ import picocli.CommandLine.Command;
 final class StatsCommand extends Question {
     @Override
     Answer ask(ControlClient node) throws IOException {
-        StatsReply stats = node.stats();
+        StatsReply stats = node.send(new GetStats());
         return new Answer(stats, lines(stats));
     }
 
@@ -46,7 +48,7 @@ final class StatsCommand extends Question {
         }
         KeysReply keys = stats.keys();
         if (keys != null) {
-            lines.add("keys: " + keys.text());
+            lines.add("keys: " + NetworkText.keys(keys));
         }
         lines.add("");
         stats.counters().forEach((counter, count) -> lines.add(row(count, counter.name(), counter.description())));

@@ -1,10 +1,13 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.output.NetworkText;
+import io.dunlin.cli.output.ServiceText;
+import io.dunlin.cli.output.Table;
 import io.dunlin.daemon.api.client.ControlClient;
-import io.dunlin.daemon.api.reply.Columns;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.StatusReply;
+import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.node.Problem;
@@ -54,7 +57,7 @@ final class StatusCommand extends Question {
 
     @Override
     Answer ask(ControlClient node) throws IOException {
-        StatusReply status = node.status();
+        StatusReply status = node.send(new GetStatus());
         hasProblems = !status.problems().isEmpty();
         return new Answer(status, isCheck ? health(status) : lines(status));
     }
@@ -98,7 +101,7 @@ final class StatusCommand extends Question {
         addServices(lines, status.services());
         KeysReply keys = status.keys();
         if (keys != null) {
-            lines.add("keys: " + keys.text());
+            lines.add("keys: " + NetworkText.keys(keys));
         }
         return lines;
     }
@@ -108,7 +111,7 @@ final class StatusCommand extends Question {
             lines.add("no other node is known");
             return;
         }
-        var table = new Columns("PEER", "STATE", "DATA PATH", "PACKETS", "LAST CONTACT", "ENDPOINTS");
+        var table = new Table("PEER", "STATE", "DATA PATH", "PACKETS", "LAST CONTACT", "ENDPOINTS");
         peers.forEach(peer -> table.row(
                 peer.name(),
                 peer.state(),
@@ -126,7 +129,7 @@ final class StatusCommand extends Question {
         if (network.endpoints().isEmpty()) {
             return;
         }
-        var table = new Columns("ENDPOINT", "ADDRESSES", "NODE", "WHERE");
+        var table = new Table("ENDPOINT", "ADDRESSES", "NODE", "WHERE");
         network.endpoints().stream()
                 .limit(MOST_ENDPOINTS)
                 .forEach(
@@ -139,6 +142,6 @@ final class StatusCommand extends Question {
     }
 
     private static void addServices(List<String> lines, List<ServicesReply.Service> services) {
-        services.forEach(service -> lines.add("service " + service.text()));
+        services.forEach(service -> lines.add("service " + ServiceText.summary(service)));
     }
 }

@@ -1,8 +1,13 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.SwarmReply;
+import io.dunlin.daemon.api.request.SwarmRequests.BackUpSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.GetJoinToken;
+import io.dunlin.daemon.api.request.SwarmRequests.InitSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.LeaveSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.RestoreSwarm;
 import io.dunlin.daemon.config.JoinTokenText;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
@@ -89,11 +94,7 @@ final class SwarmCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            ObjectNode request =
-                    request("swarm-init").put("maskLength", maskLength).put("forceNewCluster", isForced);
-            addresses.addTo(request);
-            pools.forEach(request.putArray("pools")::add);
-            SwarmReply swarm = node.ask(request, SwarmReply.class, () -> {});
+            SwarmReply swarm = node.sendAndWait(new InitSwarm(addresses.given(), pools, maskLength, isForced));
             List<String> lines =
                     begun("Swarm initialized: current node (" + swarm.node() + ") is now a manager.", swarm);
             lines.addAll(
@@ -150,11 +151,9 @@ final class SwarmCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            ObjectNode request = request("swarm-join").put("token", text);
-            managers.forEach(request.putArray("managers")::add);
-            addresses.addTo(request);
-            SwarmReply swarm = node.ask(
-                    request, SwarmReply.class, () -> say("the node is still joining (Ctrl-C ends this command alone)"));
+            SwarmReply swarm = node.sendAndWait(
+                    new JoinSwarm(text, managers, addresses.given()),
+                    () -> say("the node is still joining (Ctrl-C ends this command alone)"));
             String done = text == null ? "This node found its swarm again, as a " : "This node joined a swarm as a ";
             return new Answer(swarm, List.of(done + swarm.role() + "."));
         }
@@ -185,8 +184,7 @@ final class SwarmCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            SwarmReply swarm =
-                    node.ask(request("swarm-token").put("role", role).put("rotate", isNew), SwarmReply.class, () -> {});
+            SwarmReply swarm = node.sendAndWait(new GetJoinToken(role, isNew));
             String token = Objects.requireNonNull(swarm.token());
             if (isQuiet) {
                 return new Answer(swarm, List.of(token));
@@ -214,7 +212,7 @@ final class SwarmCommand extends CommandGroup {
         @Override
         Answer ask(ControlClient node) throws IOException {
             String path = file.toAbsolutePath().toString();
-            SwarmReply swarm = node.ask(request("swarm-backup").put("file", path), SwarmReply.class, () -> {});
+            SwarmReply swarm = node.sendAndWait(new BackUpSwarm(path));
             return new Answer(swarm, List.of("Swarm " + swarm.swarm() + " is kept in " + path + "."));
         }
     }
@@ -235,10 +233,8 @@ final class SwarmCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            ObjectNode request =
-                    request("swarm-restore").put("file", file.toAbsolutePath().toString());
-            addresses.addTo(request);
-            SwarmReply swarm = node.ask(request, SwarmReply.class, () -> {});
+            SwarmReply swarm =
+                    node.sendAndWait(new RestoreSwarm(file.toAbsolutePath().toString(), addresses.given()));
             return new Answer(
                     swarm, begun("Swarm restored: current node (" + swarm.node() + ") is now its manager.", swarm));
         }
@@ -259,10 +255,7 @@ final class SwarmCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            SwarmReply before = node.ask(
-                    request("swarm-leave").put("force", isForced),
-                    SwarmReply.class,
-                    () -> say("the node is still leaving"));
+            SwarmReply before = node.sendAndWait(new LeaveSwarm(isForced), () -> say("the node is still leaving"));
             return new Answer(before, List.of("Node left the swarm."));
         }
     }

@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.TrustReply;
+import io.dunlin.daemon.api.request.SwarmRequests.ConfigureCa;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
@@ -45,30 +46,19 @@ final class SwarmTrustCommands {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            var request = request("swarm-ca");
-            TrustReply trust = node.ask(request.deepCopy().put("rotate", isRotated), TrustReply.class, () -> {});
+            TrustReply trust = node.sendAndWait(new ConfigureCa(isRotated, null));
             List<String> said = List.of();
             while (isRotated && !trust.waitsFor().isEmpty()) {
                 if (!isQuiet && !trust.waitsFor().equals(said)) {
                     said = trust.waitsFor();
                     say("these nodes get their certificates: " + String.join(", ", said));
                 }
-                if (isDetached || !sleeps()) {
+                if (isDetached || !pause(LOOK)) {
                     break;
                 }
-                trust = node.ask(request, TrustReply.class, () -> {});
+                trust = node.sendAndWait(new ConfigureCa(false, null));
             }
             return new Answer(trust, trust.certificates().getLast().lines().toList());
-        }
-
-        private static boolean sleeps() {
-            try {
-                Thread.sleep(LOOK);
-                return true;
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
-            }
         }
     }
 
@@ -99,8 +89,10 @@ final class SwarmTrustCommands {
             } catch (IllegalArgumentException e) {
                 throw new BadInput("--cert-expiry " + e.getMessage(), e);
             }
-            TrustReply trust =
-                    node.ask(request("swarm-ca").put("certificateSeconds", seconds), TrustReply.class, () -> {});
+            if (seconds != (int) seconds) {
+                throw new BadInput("--cert-expiry " + expiry + " is out of range: expected at most 68 years");
+            }
+            TrustReply trust = node.sendAndWait(new ConfigureCa(false, (int) seconds));
             return new Answer(trust, List.of("Swarm updated."));
         }
     }

@@ -1,8 +1,12 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.daemon.api.request.RequestCodec;
+import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.api.spec.TaskWorkload;
 import io.dunlin.daemon.errors.BadInput;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,36 +59,44 @@ record TaskCommand(String service, List<String> image, List<String> program) {
                 });
     }
 
-    /**
-     * Describes what is to run, as {@link io.dunlin.daemon.api.TaskChange} reads it; null: nothing is.
-     *
-     * @param options that were given for tasks
-     * @param isMode whether one of them says how many there are to be
-     * @param here the directory that the command was given in
-     */
-    @Nullable
-    ObjectNode toJson(ObjectNode options, boolean isMode, String here) {
-        if (image.isEmpty() && program.isEmpty()) {
-            if (!options.isEmpty() || isMode) {
-                throw new BadInput("service \"" + service + "\" runs nothing, and yet there are options for its tasks"
-                        + (options.isEmpty() ? "" : " (" + String.join(", ", names(options)) + ")")
-                        + ": give an image after --name " + service + ", or a program after --");
-            }
-            return null;
+    /** Returns the image or program to run, which is {@link TaskWorkload#NONE} if there is neither. */
+    TaskWorkload workload() {
+        if (image.isEmpty()) {
+            return new TaskWorkload(program.isEmpty() ? null : program, null, null, false);
         }
-        if (!image.isEmpty()) {
-            options.put("image", image.getFirst());
-            return TaskOptions.list(options, "arguments", image.subList(1, image.size()));
-        }
-        boolean isRelative =
-                program.getFirst().contains("/") && !program.getFirst().startsWith("/");
-        if (isRelative && !options.has("directory")) {
-            options.put("directory", here);
-        }
-        return TaskOptions.list(options, "program", program);
+        return new TaskWorkload(
+                null, image.getFirst(), image.size() == 1 ? null : image.subList(1, image.size()), false);
     }
 
-    private static List<String> names(ObjectNode options) {
-        return options.properties().stream().map(java.util.Map.Entry::getKey).toList();
+    /** Returns the current directory if the program's path is relative to it, and null otherwise. */
+    @Nullable
+    String defaultDirectory() {
+        boolean isRelative = !program.isEmpty()
+                && program.getFirst().contains("/")
+                && !program.getFirst().startsWith("/");
+        return isRelative ? Path.of("").toAbsolutePath().toString() : null;
+    }
+
+    /**
+     * Returns the tasks to request, or null if the service runs nothing.
+     *
+     * @param hasTaskMode whether {@code --mode} is {@code replicated} or {@code global}
+     * @throws BadInput if task options are given although there is nothing to run
+     */
+    @Nullable
+    TaskChange checked(TaskChange tasks, boolean hasTaskMode) {
+        if (!tasks.workload().equals(TaskWorkload.NONE)) {
+            return tasks;
+        }
+        if (tasks.equals(TaskChange.NONE) && !hasTaskMode) {
+            return null;
+        }
+        List<String> given = RequestCodec.encodeFields(tasks)
+                .propertyStream()
+                .map(Map.Entry::getKey)
+                .toList();
+        throw new BadInput("service \"" + service + "\" runs nothing, and yet there are options for its tasks"
+                + (given.isEmpty() ? "" : " (" + String.join(", ", given) + ")") + ": give an image after --name "
+                + service + ", or a program after --");
     }
 }

@@ -1,8 +1,8 @@
 package io.dunlin.cli;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.daemon.api.TaskChange;
+import io.dunlin.daemon.api.spec.TaskPlacement;
+import io.dunlin.daemon.api.spec.TaskProcess;
+import io.dunlin.daemon.api.spec.TaskRollout;
 import io.dunlin.daemon.errors.BadInput;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,32 +96,32 @@ final class TaskOptions {
             description = "Whether the exchange stands still when a new task fails, or goes back. Default: pause.")
     private @Nullable String onFailure;
 
-    static ObjectNode list(ObjectNode tasks, String name, List<String> values) {
-        if (!values.isEmpty()) {
-            values.forEach(tasks.putArray(name)::add);
-        }
-        return tasks;
+    /** Returns the process options, with {@code defaultDirectory} if {@code --workdir} is not given. */
+    TaskProcess process(@Nullable String defaultDirectory) {
+        return new TaskProcess(
+                directory == null ? defaultDirectory : directory, user, cpus, memory, signal, grace, restart);
     }
 
-    /** Returns what was given, as {@link TaskChange} reads it. */
-    ObjectNode toJson() {
-        ObjectNode tasks = JsonNodeFactory.instance.objectNode();
-        put(tasks, "directory", directory);
-        put(tasks, "user", user);
-        put(tasks, "cpus", cpus);
-        put(tasks, "memory", memory);
-        put(tasks, "reserveCpus", reservedCpus);
-        put(tasks, "reserveMemory", reservedMemory);
-        put(tasks, "restart", restart);
-        put(tasks, "stopGrace", grace);
-        put(tasks, "stopSignal", signal);
-        put(tasks, "pause", pause);
-        put(tasks, "order", checked("--update-order", order, "stop-first", "start-first"));
-        put(tasks, "onFailure", checked("--update-failure-action", onFailure, "pause", "rollback"));
-        put(tasks, "replicas", replicas);
-        put(tasks, "mostOnNode", mostOnNode);
-        put(tasks, "atATime", atATime);
-        return tasks;
+    /** Returns the placement options, combined with those whose flags differ between {@code create} and {@code update}. */
+    TaskPlacement placement(
+            boolean isGlobal, List<String> constraints, List<String> withoutConstraints, List<String> preferences) {
+        return new TaskPlacement(
+                replicas,
+                isGlobal,
+                constraints,
+                withoutConstraints,
+                spread(preferences),
+                mostOnNode,
+                reservedCpus,
+                reservedMemory);
+    }
+
+    TaskRollout rollout() {
+        return new TaskRollout(
+                atATime,
+                pause,
+                checked("--update-order", order, "stop-first", "start-first"),
+                checked("--update-failure-action", onFailure, "pause", "rollback"));
     }
 
     private static @Nullable String checked(String option, @Nullable String value, String... allowed) {
@@ -129,18 +129,6 @@ final class TaskOptions {
             throw new BadInput(option + " " + value + ": allowed are " + String.join(" and ", allowed));
         }
         return value;
-    }
-
-    private static void put(ObjectNode tasks, String name, @Nullable String value) {
-        if (value != null) {
-            tasks.put(name, value);
-        }
-    }
-
-    private static void put(ObjectNode tasks, String name, @Nullable Integer value) {
-        if (value != null) {
-            tasks.put(name, value);
-        }
     }
 
     /** Reads mounts as Docker's users write them as well: {@code type=bind,source=/srv,target=/www,readonly}. */
@@ -171,7 +159,7 @@ final class TaskOptions {
     }
 
     /** Splits {@code spread=node.labels.zone}, as Docker's users write it. */
-    static List<String> spread(List<String> preferences) {
+    private static List<String> spread(List<String> preferences) {
         var keys = new ArrayList<String>();
         for (String preference : preferences) {
             keys.add(preference.startsWith("spread=") ? preference.substring("spread=".length()) : preference);

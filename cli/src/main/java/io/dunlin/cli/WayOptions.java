@@ -4,6 +4,7 @@ import io.dunlin.cli.log.LogFormat;
 import io.dunlin.cli.log.LogLevel;
 import io.dunlin.cli.log.ProgramLog;
 import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.forward.LeadingNode;
 import io.dunlin.daemon.forward.TemporaryNode;
@@ -36,7 +37,7 @@ final class WayOptions {
                 BiConsumer<String, String> onStart,
                 Consumer<String> troubles)
                 throws IOException {
-            client.forward(network, listen, target, isUdp, onStart, troubles);
+            client.forward(new ForwardPort(network, listen, target, isUdp), onStart, troubles);
         }
 
         @Override

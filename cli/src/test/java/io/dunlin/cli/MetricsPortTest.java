@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.daemon.api.ControlDesk;
 import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.lifecycle.WatchPorts;
 import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +23,7 @@ class MetricsPortTest extends NodeUnderControl {
     @Test
     void aScraperReadsTheNodeThere() throws Exception {
         var steps = new ArrayList<String>();
-        try (var desk = new ControlDesk(directory.resolve("desk").resolve("n.sock"), List.of());
+        try (var desk = new ControlDesk(directory.resolve("desk").resolve("n.sock"), RouteTable.of());
                 var ports = new WatchPorts(Optional.of(new HostPort("127.0.0.1", 0)), Optional.empty())) {
             ports.open(desk, steps::add);
             assertThat(steps).singleElement().asString().startsWith("metrics at http://127.0.0.1:");

@@ -2,10 +2,12 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.ControlServer;
-import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.Route;
+import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.reply.NodesReply;
+import io.dunlin.daemon.api.request.MemberRequests.RemoveNode;
+import io.dunlin.daemon.api.request.MemberRequests.UpdateNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -17,18 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeCommandTest {
-    /** Answers with one node of a role. */
-    private record Reply(String name, String role) implements Request {
-        @Override
-        public String form() {
-            return "{}";
-        }
-
-        @Override
-        public Answer answer(JsonNode request) {
-            return Answer.of(new NodesReply(
-                    List.of(new NodesReply.Node("id", "host2", false, "ready", "active", role, "", "", Map.of(), ""))));
-        }
+    /** Returns a reply with one node of the given role. */
+    private static NodesReply reply(String role) {
+        return new NodesReply(
+                List.of(new NodesReply.Node("id", "host2", false, "ready", "active", role, "", "", Map.of(), "")));
     }
 
     @ParameterizedTest
@@ -45,8 +39,10 @@ class NodeCommandTest {
         Path socket = directory.resolve("node.sock");
         var out = new StringWriter();
         var err = new StringWriter();
-        try (var _ =
-                ControlServer.start(List.of(new Reply("update-node", role), new Reply("remove-node", role)), socket)) {
+        try (var _ = ControlServer.start(
+                RouteTable.of(
+                        Route.of(UpdateNode.class, _ -> reply(role)), Route.of(RemoveNode.class, _ -> reply(role))),
+                socket)) {
             String[] arguments = ("node " + command + " host2 --control " + socket).split(" ");
             assertThat(Main.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments))
                     .isZero();

@@ -35,6 +35,7 @@ class StatusCommandTest {
                 "host1",
                 List.of("host1"),
                 List.of(),
+                null,
                 null);
         var status = new StatusReply(
                 "host1",

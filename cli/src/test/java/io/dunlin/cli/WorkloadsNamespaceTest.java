@@ -3,6 +3,7 @@ package io.dunlin.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.lifecycle.RunningNode;
 import io.dunlin.daemon.swarm.ClusterMode;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -77,7 +77,7 @@ class WorkloadsNamespaceTest {
                         NodeFile.read(file),
                         () -> NodeFile.read(file),
                         ClusterMode.NOTHING,
-                        new ControlDesk(directory.resolve("control.sock"), List.of()),
+                        new ControlDesk(directory.resolve("control.sock"), RouteTable.of()),
                         false,
                         lines::add)
                 .orElseThrow();

@@ -3,6 +3,7 @@ package io.dunlin.cli.demo;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.reply.StatusReply;
+import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +57,7 @@ final class Acquaintance {
 
     private StatusReply ask() throws IOException {
         try (var client = ControlClient.connect(control)) {
-            return client.status();
+            return client.send(new GetStatus());
         }
     }
 

@@ -1,11 +1,12 @@
 package io.dunlin.cli.demo;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.dunlin.cli.demo.DemoReport.Result;
 import io.dunlin.cli.demo.DemoReport.Verdict;
 import io.dunlin.cli.demo.Topology.Workload;
+import io.dunlin.cli.output.SwarmText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.NodesReply;
+import io.dunlin.daemon.api.request.MemberRequests.ListNodes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,12 +107,12 @@ final class LeaderCheck {
             Acquaintance.pause(BETWEEN);
         }
         throw new IOException("after " + LIMIT.toSeconds() + " s no manager is a " + status + " one: "
-                + nodes(managers.getLast().host()).lines());
+                + SwarmText.nodes(nodes(managers.getLast().host())));
     }
 
     private NodesReply nodes(String host) throws IOException {
         try (var node = ControlClient.connect(nodes.control(host))) {
-            return node.ask(JsonNodeFactory.instance.objectNode().put("ask", "nodes"), NodesReply.class, () -> {});
+            return node.sendAndWait(new ListNodes(null));
         }
     }
 }

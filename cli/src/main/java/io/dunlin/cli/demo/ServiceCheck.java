@@ -2,8 +2,10 @@ package io.dunlin.cli.demo;
 
 import io.dunlin.cli.demo.DemoReport.Result;
 import io.dunlin.cli.demo.DemoReport.Verdict;
+import io.dunlin.cli.output.ServiceText;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -212,7 +214,8 @@ final class ServiceCheck {
                 return;
             }
             if (System.nanoTime() - end > 0) {
-                throw new IOException("not within " + LIMIT.toSeconds() + " s: " + what + "; " + service.text());
+                throw new IOException(
+                        "not within " + LIMIT.toSeconds() + " s: " + what + "; " + ServiceText.summary(service));
             }
             Acquaintance.pause(BETWEEN);
         }
@@ -220,7 +223,7 @@ final class ServiceCheck {
 
     private ServicesReply.Service inspect() throws IOException {
         try (var node = ControlClient.connect(control)) {
-            return node.inspectService(Topology.BACKEND, Topology.SERVICE)
+            return node.send(new InspectService(Topology.BACKEND, Topology.SERVICE))
                     .services()
                     .getFirst();
         }

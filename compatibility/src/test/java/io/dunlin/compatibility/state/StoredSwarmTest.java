@@ -116,7 +116,7 @@ class StoredSwarmTest {
     private JsonNode ask(String name, ObjectNode request) throws IOException {
         Path socket = ControlPath.of(name, Map.of("XDG_RUNTIME_DIR", directory.toString()));
         try (var node = ControlClient.connect(socket)) {
-            return node.ask(request, JsonNode.class, () -> {});
+            return node.sendJson(request);
         }
     }
 

@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -25,8 +24,8 @@ final class ControlLines {
     static final String REQUEST = "request {";
 
     private static final String WRONG = "\"no-such-thing\":1}";
-    private static final Pattern ASK = Pattern.compile("\"ask\":\"([\\w-]+)\"");
-    private static final Pattern FIELDS = Pattern.compile("allowed here are (.*)");
+    private static final Pattern ASKS = Pattern.compile("unknown request .* to be one of (.*)");
+    private static final Pattern FIELDS = Pattern.compile("unknown field .*: expected one of (.*)");
 
     private final ExampleNode node;
     private final Set<String> lines = new TreeSet<>();
@@ -45,8 +44,14 @@ final class ControlLines {
             }
         }
         // The answer to a request that it does not know names all that it knows.
-        Matcher asks = ASK.matcher(control.refusal("{}"));
-        for (String ask : asks.results().map(found -> found.group(1)).distinct().toList()) {
+        List<String> asks = ASKS.matcher(control.refusal("{}"))
+                .results()
+                .flatMap(found -> Stream.of(found.group(1).split(", ", -1)))
+                .toList();
+        if (asks.isEmpty()) {
+            throw new AssertionError("the node does not list its requests: " + control.refusal("{}"));
+        }
+        for (String ask : asks) {
             if (!known.contains(ask)) {
                 control.lines.add(REQUEST + "\"ask\":\"" + ask + "\"}");
             }

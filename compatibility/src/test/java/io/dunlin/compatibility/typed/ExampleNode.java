@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.compatibility.Loopback;
 import io.dunlin.daemon.api.ControlServer;
-import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
-import io.dunlin.daemon.handlers.Requests;
+import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
@@ -21,6 +21,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.Participation;
 import io.dunlin.node.upkeep.Upkeep;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
@@ -84,7 +85,7 @@ final class ExampleNode implements AutoCloseable {
         }
     }
 
-    private static List<Request> requests(OverlayNode node) {
+    private static RouteTable requests(OverlayNode node) {
         var plan = new NodePlan(
                 "",
                 Map.of(),
@@ -95,7 +96,12 @@ final class ExampleNode implements AutoCloseable {
                 List.of(),
                 List.of());
 
-        return Requests.of(node, FileReload.of(node, plan, () -> plan, new Upkeep(), _ -> {}), true);
+        return Routes.forNode(
+                node,
+                FileReload.of(node, plan, () -> plan, new Upkeep(), _ -> {}),
+                true,
+                Participation.AS_TOLD,
+                Optional.empty());
     }
 
     Path socket() {

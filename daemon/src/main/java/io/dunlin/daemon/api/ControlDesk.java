@@ -1,27 +1,26 @@
 package io.dunlin.daemon.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The control socket of a process, which outlives the nodes that run in it one after the other. It is there once there is something to answer. Any thread. */
+/** The control socket of the daemon. It stays open while nodes start and stop, and switches between their routes. Thread-safe. */
 public final class ControlDesk implements AutoCloseable {
     private final Path path;
-    private final List<Request> own;
+    private final RouteTable hostRoutes;
     private volatile @Nullable ControlServer server; // written under this
 
     /**
-     * Nothing listens before the first {@link #serve}.
+     * Creates the object without opening the socket, which the first call of {@link #serve} or {@link #rest} does.
      *
-     * @param own what the process itself answers
+     * @param hostRoutes the routes that are served whether or not a node runs
      */
-    public ControlDesk(Path path, List<Request> own) {
+    public ControlDesk(Path path, RouteTable hostRoutes) {
         this.path = path;
-        this.own = List.copyOf(own);
+        this.hostRoutes = hostRoutes;
     }
 
     public Path path() {
@@ -29,55 +28,49 @@ public final class ControlDesk implements AutoCloseable {
     }
 
     /**
-     * Answers these too, until {@link #rest}.
+     * Serves a node's routes in addition to the host's, until {@link #rest} is called. A node's route replaces a host route of the same name.
      *
-     * @param requests in place of the process's own, where they have the same names; of two of one name the later counts
-     * @throws io.dunlin.daemon.errors.BadInput a live node listens there, or something that is no socket is in the way
+     * @throws BadInput if a running node listens at the path, or the path is taken by something other than a socket
      */
-    public synchronized void serve(List<Request> requests) throws IOException {
-        var all = new ArrayList<>(own);
-        all.addAll(requests);
-        if (server == null) {
-            server = ControlServer.start(all, path);
-        } else {
-            server.answer(all, "");
-        }
+    public synchronized void serve(RouteTable nodeRoutes) throws IOException {
+        route(hostRoutes.and(nodeRoutes), "");
     }
 
     /**
-     * Answers only the process's own requests, while there is no node.
+     * Serves only the host's routes, for the time that no node runs.
      *
-     * @param why the answer to all others
+     * @param reason the error that every other request receives
      */
-    public synchronized void rest(String why) throws IOException {
-        if (server == null) {
-            server = ControlServer.start(own, path);
-        }
-        server.answer(own, why);
+    public synchronized void rest(String reason) throws IOException {
+        route(hostRoutes, reason);
+    }
+
+    private void route(RouteTable routes, String fallback) throws IOException {
+        ControlServer current = server == null ? ControlServer.start(routes, path) : server;
+        current.setRoutes(routes, fallback);
+        server = current;
     }
 
     /**
-     * Answers a question that the program itself asks, for its own pages.
+     * Executes a query on behalf of this process, for the metrics port and the web page.
      *
-     * @param question a request that changes nothing
-     * @return what commands get as JSON
-     * @throws io.dunlin.daemon.errors.BadInput nobody answers that now; the message says why
+     * @throws BadInput if no node can answer at the moment; the message has the reason
      */
-    public Object ask(ObjectNode question) throws IOException {
-        ControlServer now;
+    public <R> R query(Request<R> request) throws IOException {
+        ControlServer current;
         synchronized (this) {
-            now = server;
+            current = server;
         }
-        if (now == null) {
-            throw new BadInput("the node is starting: ask again in a moment");
+        if (current == null) {
+            throw new BadInput("the node is starting: try again in a moment");
         }
-        return now.ask(question);
+        return current.query(request);
     }
 
-    /** Returns the internal errors that requests have met repeatedly and recently, one line each. */
+    /** Returns one line for each internal error that has occurred repeatedly and recently. */
     public List<String> troubles() {
-        ControlServer now = server;
-        return now == null ? List.of() : now.troubles();
+        ControlServer current = server;
+        return current == null ? List.of() : current.recentErrors();
     }
 
     @Override

@@ -9,36 +9,14 @@ import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
 import java.io.IOException;
 
-/** How a client speaks on its connection: a line of JSON each way, or {@linkplain HttpFraming HTTP} with the same JSON. */
+/** How requests and replies are framed on one connection: as lines of JSON, or as {@linkplain HttpFraming HTTP} with the same JSON. */
 interface Framing {
-
-    /** Made when the first client speaks: its 250 classes are no part of a node's start. */
+    /** Created when the first client connects, which keeps some 250 classes out of a node's startup. */
     JsonMapper JSON = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
-    /** The outcome of a request, as an HTTP status (RFC 9110 section 15). */
-    enum Status {
-        DONE(200, "OK"),
-        REFUSED(400, "Bad Request"),
-        UNKNOWN(404, "Not Found"),
-        FAILED(500, "Internal Server Error"),
-        BUSY(503, "Service Unavailable");
-
-        private final int code;
-        private final String text;
-
-        Status(int code, String text) {
-            this.code = code;
-            this.text = text;
-        }
-
-        String line() {
-            return "HTTP/1.1 " + code + " " + text;
-        }
-    }
-
-    /** A line of JSON each way. */
+    /** One line of JSON for the request, and one for each reply. */
     Framing LINES = new Framing() {
         @Override
         public JsonNode request(String first, LineChannel lines) throws IOException {
@@ -46,17 +24,17 @@ interface Framing {
         }
 
         @Override
-        public boolean mayChange() {
-            return true;
+        public boolean isReadOnly() {
+            return false;
         }
 
         @Override
-        public String head(Status status) {
+        public String head(HttpStatus status) {
             return "";
         }
     };
 
-    /** Finds out how a client speaks from its first line. */
+    /** Detects the framing from the first line of a connection. */
     static Framing of(String first) {
         return HttpRequest.isSpoken(first) ? new HttpFraming() : LINES;
     }
@@ -64,19 +42,19 @@ interface Framing {
     /**
      * Reads a request.
      *
-     * @param first line of the connection
-     * @param lines the rest
+     * @param first the first line of the connection
+     * @param lines the rest of the connection
      * @throws BadInput if the request is malformed
      */
     JsonNode request(String first, LineChannel lines) throws IOException;
 
-    /** Whether the request that was read may change something. */
-    boolean mayChange();
+    /** Returns whether the request was sent in a way that permits only queries. */
+    boolean isReadOnly();
 
-    /** What stands before the first line of the answer. */
-    String head(Status status);
+    /** Returns the text that precedes the first line of the response. */
+    String head(HttpStatus status);
 
-    /** A line of the answer: {@code value} as JSON, unless the client asked for something else. */
+    /** Formats one reply as JSON, unless the client requested another format. */
     default String line(Object value) throws JsonProcessingException {
         return JSON.writeValueAsString(value);
     }

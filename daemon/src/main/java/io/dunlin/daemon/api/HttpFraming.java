@@ -2,9 +2,10 @@ package io.dunlin.daemon.api;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.daemon.api.reply.MetricsReply;
+import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
+import io.dunlin.daemon.api.request.RequestCodec;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.local.HttpRequest;
@@ -12,82 +13,82 @@ import io.dunlin.node.local.LineChannel;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@linkplain HttpRequest HTTP}, as {@code curl --unix-socket} speaks it: {@code POST /v1/ASK} with the request's other fields as JSON, or {@code GET /v1/ASK?FIELD=TEXT} for
- * what changes nothing, and {@code GET /metrics}, as scrapers ask. The answer ends with the connection.
+ * The HTTP framing, for clients such as {@code curl --unix-socket}. The response ends when the connection closes. A request takes one of three forms:
+ *
+ * <ul>
+ *   <li>{@code POST /v1/NAME}, with the request's fields as a JSON body;
+ *   <li>{@code GET /v1/NAME?FIELD=TEXT}, for queries only;
+ *   <li>{@code GET /metrics}, which returns plain text for scrapers.
+ * </ul>
  */
 final class HttpFraming implements Framing {
-    private static final String VERSION = "/v1/";
-
-    private static final String METRICS = "/metrics";
+    private static final String API_PREFIX = "/v1/";
+    private static final String METRICS_PATH = "/metrics";
 
     private boolean isGet;
 
-    /** Null: the answer is JSON. */
+    /** The format of the metrics that were requested as plain text, or null if the response is JSON. */
     private @Nullable TextFormat format;
 
     @Override
     public JsonNode request(String first, LineChannel lines) throws IOException {
-        HttpRequest read;
+        HttpRequest http;
         try {
-            read = HttpRequest.read(first, lines, ControlServer.LONGEST_REQUEST);
+            http = HttpRequest.read(first, lines, ControlServer.MAX_REQUEST_BYTES);
         } catch (IllegalArgumentException e) {
-            throw new BadInput(String.valueOf(e.getMessage()), e);
+            throw new BadInput(e);
         }
-        String[] target = read.target().split("\\?", 2);
-        isGet = read.method().equals("GET");
-        if (!isGet && !read.method().equals("POST")) {
-            throw new BadInput("method " + read.method() + ": allowed are GET and POST");
+        String[] target = http.target().split("\\?", 2);
+        isGet = http.method().equals("GET");
+        if (!isGet && !http.method().equals("POST")) {
+            throw new BadInput("unsupported method " + http.method() + ": expected GET or POST");
         }
-        if (target[0].equals(METRICS)) {
-            format = TextFormat.accepted(read.headers().get("accept"));
-            return JsonNodeFactory.instance
-                    .objectNode()
-                    .put("ask", "metrics")
-                    .put("format", format.name().toLowerCase(Locale.ROOT));
+        if (target[0].equals(METRICS_PATH)) {
+            format = TextFormat.accepted(http.headers().get("accept"));
+            return RequestCodec.encode(GetMetrics.of(format));
         }
-        if (!target[0].startsWith(VERSION)) {
-            throw new BadInput(
-                    target[0] + ": allowed are " + METRICS + " and " + VERSION + "ASK, such as " + VERSION + "status");
+        if (!target[0].startsWith(API_PREFIX)) {
+            throw new BadInput("unknown path " + target[0] + ": expected " + METRICS_PATH + " or " + API_PREFIX
+                    + "REQUEST, such as " + API_PREFIX + "status");
         }
-        ObjectNode request =
-                read.body().isEmpty() ? JsonNodeFactory.instance.objectNode() : object(JSON.readTree(read.body()));
+        ObjectNode request = http.body().isEmpty() ? JSON.createObjectNode() : object(JSON.readTree(http.body()));
         if (target.length == 2 && !target[1].isEmpty()) {
             for (String field : target[1].split("&", -1)) {
                 String[] parts = field.split("=", 2);
-                request.put(decoded(parts[0]), parts.length == 2 ? decoded(parts[1]) : "");
+                request.put(decode(parts[0]), parts.length == 2 ? decode(parts[1]) : "");
             }
         }
-        return request.put("ask", target[0].substring(VERSION.length()));
+        return request.put(RequestCodec.OPERATION_FIELD, target[0].substring(API_PREFIX.length()));
     }
 
     private static ObjectNode object(JsonNode body) {
         if (body instanceof ObjectNode object) {
             return object;
         }
-        throw new BadInput("the body is no JSON object");
+        throw new BadInput("the request body is not a JSON object");
     }
 
-    private static String decoded(String text) {
+    private static String decode(String text) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new BadInput(text + ": " + e.getMessage(), e);
+            throw new BadInput("invalid query parameter " + text + ": " + e.getMessage(), e);
         }
     }
 
     @Override
-    public boolean mayChange() {
-        return !isGet;
+    public boolean isReadOnly() {
+        return isGet;
     }
 
     @Override
-    public String head(Status status) {
-        String type = format == null || status != Status.DONE ? "application/json" : format.contentType();
-        return status.line() + "\r\nContent-Type: " + type + "\r\nConnection: close\r\n\r\n";
+    public String head(HttpStatus status) {
+        return HttpResponse.head(
+                status, format == null || status != HttpStatus.OK ? HttpResponse.JSON : format.contentType(), Map.of());
     }
 
     @Override

@@ -3,7 +3,8 @@ package io.dunlin.daemon.cni;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.daemon.api.EndpointJson;
+import io.dunlin.daemon.api.request.RequestCodec;
+import io.dunlin.daemon.api.spec.EndpointJson;
 import io.dunlin.node.EndpointSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +77,7 @@ record CniAttachment(String configuration, String container, String network, Obj
     }
 
     EndpointSpec spec() {
-        return EndpointJson.of(endpoint);
+        return RequestCodec.decode(endpoint, EndpointJson.class).toSpec();
     }
 
     /** Whether a runtime means this one: it tells interfaces of a network apart by container and name. */

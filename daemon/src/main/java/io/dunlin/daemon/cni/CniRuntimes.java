@@ -27,7 +27,7 @@ public record CniRuntimes(Path directory) implements Integration {
         try {
             var attachments = new CniAttachments(networks, participation, new CniState(file));
             attachments.restore(lines);
-            return () -> List.of(new CniRequest(attachments));
+            return () -> List.of(new CniHandler(attachments).route());
         } catch (IOException e) {
             throw new BadInput("containers' interfaces: " + file + ": " + OneLine.reason(e), e);
         }

@@ -1,6 +1,6 @@
 package io.dunlin.daemon.docker;
 
-import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
@@ -57,7 +57,7 @@ public record DockerDaemon(Path directory) implements Integration {
 
     private record Serving(DockerPlugin plugin) implements ClusterMode.Care {
         @Override
-        public List<Request> requests() {
+        public List<Route> requests() {
             return List.of();
         }
 

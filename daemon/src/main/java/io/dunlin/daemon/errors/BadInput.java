@@ -11,4 +11,9 @@ public final class BadInput extends RuntimeException {
     public BadInput(String message, Throwable cause) {
         super(OneLine.of(message), cause);
     }
+
+    /** Reports a failure with its own message. */
+    public BadInput(Throwable cause) {
+        super(OneLine.of(cause), cause);
+    }
 }

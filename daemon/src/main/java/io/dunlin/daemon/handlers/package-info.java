@@ -1,4 +1,4 @@
-/** What a running node can be asked through its control socket: one class for each request, all of them listed in {@code Requests}. */
+/** Executes the requests of the control API. There is one handler for each resource, and {@link io.dunlin.daemon.handlers.Routes} lists every request. */
 @NullMarked
 package io.dunlin.daemon.handlers;
 

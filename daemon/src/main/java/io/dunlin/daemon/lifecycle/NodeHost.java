@@ -7,8 +7,8 @@ import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.docker.DockerDaemon;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.SwarmHost;
-import io.dunlin.daemon.swarm.SwarmRequests;
 import io.dunlin.node.OverlayNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         this.mayReveal = mayReveal;
         this.steps = steps;
         this.swarm = new SwarmHost(name, directory, host, this, steps);
-        this.desk = new ControlDesk(control, SwarmRequests.of(swarm));
+        this.desk = new ControlDesk(control, Routes.forHost(swarm));
     }
 
     public String name() {

@@ -1,13 +1,13 @@
 package io.dunlin.daemon.lifecycle;
 
 import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.reply.ReloadReply;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.daemon.handlers.Requests;
+import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.ClusterMode;
-import io.dunlin.daemon.swarm.SwarmRequests;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.RejectedStateException;
@@ -15,7 +15,6 @@ import io.dunlin.node.upkeep.Upkeep;
 import io.dunlin.swarm.overlay.Troubles;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -130,13 +129,10 @@ public final class RunningNode implements AutoCloseable {
         parts.push(care::close);
         node.health().include(() -> Troubles.asProblems(desk.troubles()));
         node.health().include(() -> Troubles.asProblems(care.troubles()));
-        var requests = new ArrayList<>(Requests.of(node, reload, mayReveal));
-        care.swarm()
-                .ifPresent(swarm ->
-                        requests.addAll(SwarmRequests.of(node, reload.networks(), care.participation(), swarm)));
-        requests.addAll(care.requests());
+        RouteTable routes = Routes.forNode(node, reload, mayReveal, care.participation(), care.swarm())
+                .and(new RouteTable(care::requests));
         at("", () -> {
-            desk.serve(requests);
+            desk.serve(routes);
             return desk;
         });
         parts.push(() -> desk.rest("the node is ending, or starts anew: ask again in a moment"));

@@ -1,6 +1,6 @@
 package io.dunlin.daemon.swarm;
 
-import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
@@ -42,7 +42,7 @@ record Accompanied(ClusterMode belonging, Integration companion) implements Clus
 
     private record Both(Care first, Care second) implements Care {
         @Override
-        public List<Request> requests() {
+        public List<Route> requests() {
             return Stream.concat(first.requests().stream(), second.requests().stream())
                     .toList();
         }

@@ -1,6 +1,6 @@
 package io.dunlin.daemon.swarm;
 
-import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
@@ -60,7 +60,7 @@ public interface ClusterMode {
     /** Looks after a node until it is closed. */
     interface Care extends AutoCloseable {
         /** Requests that this node answers beside those of every node, or in place of them. */
-        List<Request> requests();
+        List<Route> requests();
 
         /** Returns the node's swarm, or empty if the node is not in one. */
         default Optional<SwarmControl> swarm() {

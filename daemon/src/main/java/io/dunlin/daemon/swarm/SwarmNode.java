@@ -3,7 +3,7 @@ package io.dunlin.daemon.swarm;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
 import io.dunlin.cluster.state.NetworkEntry;
-import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
@@ -95,7 +95,7 @@ record SwarmNode(Membership membership, Host host, SwarmPlace place, SwarmGossip
         var tasked = tasks.attend(node, networks, participation, plan.docker().map(ContainerTasks::new), lines);
         return new Care() {
             @Override
-            public List<Request> requests() {
+            public List<Route> requests() {
                 return List.of();
             }
 

@@ -1,15 +1,15 @@
 package io.dunlin.daemon.web;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.dunlin.daemon.api.ControlDesk;
-import io.dunlin.daemon.api.reply.MetricsReply;
+import io.dunlin.daemon.api.HttpResponse;
+import io.dunlin.daemon.api.HttpStatus;
+import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.local.HttpRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Locale;
 import java.util.Optional;
 
 /** What {@code run --metrics} serves: {@code /metrics}, in the format that the scraper asks for. */
@@ -42,23 +42,19 @@ public final class MetricsSite implements WebServer.Site {
     }
 
     @Override
-    public WebAnswer answer(HttpRequest request) throws IOException {
+    public HttpResponse answer(HttpRequest request) throws IOException {
         // Browsers always send the header, so a client without one is not a victim of DNS rebinding.
         String name = request.headers().get("host");
         if (name != null && host.isPresent() && !host.get().allows(name)) {
-            return WebAnswer.refused(
-                    "403 Forbidden",
+            return HttpResponse.error(
+                    HttpStatus.FORBIDDEN,
                     "on the loopback interface, request metrics by address, by localhost, or by the name given to --metrics");
         }
         if (!request.path().equals(PATH)) {
-            return WebAnswer.refused("404 Not Found", "metrics are at " + PATH);
+            return HttpResponse.error(HttpStatus.NOT_FOUND, "metrics are at " + PATH);
         }
         TextFormat format = TextFormat.accepted(request.headers().get("accept"));
-        var question = JsonNodeFactory.instance
-                .objectNode()
-                .put("ask", "metrics")
-                .put("format", format.name().toLowerCase(Locale.ROOT));
-        var reply = (MetricsReply) desk.ask(question);
-        return WebAnswer.ok(format.contentType(), reply.text());
+        return HttpResponse.ok(
+                format.contentType(), desk.query(GetMetrics.of(format)).text());
     }
 }

@@ -1,8 +1,12 @@
 package io.dunlin.daemon.web;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.api.HttpResponse;
+import io.dunlin.daemon.api.HttpStatus;
+import io.dunlin.daemon.api.request.NodeRequests.GetStats;
+import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
+import io.dunlin.daemon.api.request.Request;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.local.HttpRequest;
 import java.io.IOException;
@@ -38,7 +42,8 @@ public final class PageSite implements WebServer.Site {
             "svg", "image/svg+xml");
 
     /** What the page asks for, by path. */
-    private static final Map<String, String> QUESTIONS = Map.of("/v1/status", "status", "/v1/stats", "stats");
+    private static final Map<String, Request<?>> QUERIES =
+            Map.of("/v1/status", new GetStatus(), "/v1/stats", new GetStats());
 
     private static final Map<String, String> GUARD = Map.of(
             "Content-Security-Policy",
@@ -57,7 +62,7 @@ public final class PageSite implements WebServer.Site {
 
     private final HostCheck host;
     private final ControlDesk desk;
-    private final Map<String, WebAnswer> files = new HashMap<>();
+    private final Map<String, HttpResponse> files = new HashMap<>();
 
     private PageSite(HostCheck host, ControlDesk desk) throws IOException {
         this.host = host;
@@ -68,7 +73,7 @@ public final class PageSite implements WebServer.Site {
                         .readAllBytes();
                 String text = new String(bytes, StandardCharsets.UTF_8);
                 String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
-                files.put("/" + name, WebAnswer.ok(Objects.requireNonNull(type), text));
+                files.put("/" + name, HttpResponse.ok(Objects.requireNonNull(type), text));
             }
         }
         files.put("/", Objects.requireNonNull(files.get("/" + START)));
@@ -86,19 +91,18 @@ public final class PageSite implements WebServer.Site {
     }
 
     @Override
-    public WebAnswer answer(HttpRequest request) throws IOException {
+    public HttpResponse answer(HttpRequest request) throws IOException {
         if (!host.allows(request.headers().get("host"))) {
-            return WebAnswer.refused(
-                    "403 Forbidden",
+            return HttpResponse.error(
+                    HttpStatus.FORBIDDEN,
                     "this page is at an address, at localhost, or at the name that \"overlay-node run --ui\" was given");
         }
-        String question = QUESTIONS.get(request.path());
-        if (question != null) {
-            Object reply = desk.ask(JsonNodeFactory.instance.objectNode().put("ask", question));
-            return WebAnswer.ok("application/json", JSON.writeValueAsString(reply))
+        Request<?> query = QUERIES.get(request.path());
+        if (query != null) {
+            return HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(desk.query(query)))
                     .with(GUARD);
         }
-        WebAnswer file = files.get(request.path());
-        return file == null ? WebAnswer.refused("404 Not Found", "there is no such page") : file.with(GUARD);
+        HttpResponse file = files.get(request.path());
+        return file == null ? HttpResponse.error(HttpStatus.NOT_FOUND, "there is no such page") : file.with(GUARD);
     }
 }

@@ -1,5 +1,7 @@
 package io.dunlin.daemon.web;
 
+import io.dunlin.daemon.api.HttpResponse;
+import io.dunlin.daemon.api.HttpStatus;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.gossip.transport.HostPort;
@@ -8,9 +10,7 @@ import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.local.LocalServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +33,7 @@ public final class WebServer implements AutoCloseable {
          *
          * @throws BadInput there is nothing to be told now; the message says why
          */
-        WebAnswer answer(HttpRequest request) throws IOException;
+        HttpResponse answer(HttpRequest request) throws IOException;
     }
 
     private final LocalServer server;
@@ -83,32 +83,24 @@ public final class WebServer implements AutoCloseable {
             try {
                 request = HttpRequest.read(first.get(), lines, 0);
             } catch (IllegalArgumentException e) {
-                send(connection, WebAnswer.refused("400 Bad Request", String.valueOf(e.getMessage())), true);
+                HttpResponse.error(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()))
+                        .writeTo(connection, true);
                 return;
             }
-            send(connection, answer(request, site), !request.method().equals("HEAD"));
+            answer(request, site).writeTo(connection, !request.method().equals("HEAD"));
         }
     }
 
-    private static WebAnswer answer(HttpRequest request, Site site) throws IOException {
+    private static HttpResponse answer(HttpRequest request, Site site) throws IOException {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
-            return WebAnswer.refused("405 Method Not Allowed", "there is only something to read")
+            return HttpResponse.error(HttpStatus.METHOD_NOT_ALLOWED, "there is only something to read")
                     .with(Map.of("Allow", "GET, HEAD"));
         }
         try {
             return site.answer(request);
         } catch (BadInput e) {
-            return WebAnswer.refused("503 Service Unavailable", String.valueOf(e.getMessage()));
+            return HttpResponse.error(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
         }
-    }
-
-    private static void send(SocketChannel connection, WebAnswer answer, boolean withBody) throws IOException {
-        var head = ByteBuffer.wrap(answer.head().getBytes(StandardCharsets.ISO_8859_1));
-        var body = ByteBuffer.wrap(withBody ? answer.body().getBytes(StandardCharsets.UTF_8) : new byte[0]);
-        while (head.hasRemaining() || body.hasRemaining()) {
-            connection.write(new ByteBuffer[] {head, body});
-        }
-        connection.shutdownOutput();
     }
 
     /** Stops listening, and lets go of whoever is connected. */

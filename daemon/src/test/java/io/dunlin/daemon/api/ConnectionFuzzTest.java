@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.daemon.api.request.RequestCodec;
+import io.dunlin.daemon.api.spec.EndpointJson;
+import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.local.LineChannel;
+import io.dunlin.swarm.overlay.ServiceJson;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -40,22 +45,28 @@ class ConnectionFuzzTest {
     @FuzzTest
     void understandsOrRefusesAnyBytes(byte[] bytes) throws IOException {
         try (var client = SocketChannel.open(listener.getLocalAddress());
-                var lines = new LineChannel(listener.accept(), ControlServer.LONGEST_REQUEST)) {
+                var lines = new LineChannel(listener.accept(), ControlServer.MAX_REQUEST_BYTES)) {
             client.write(ByteBuffer.wrap(bytes));
             client.shutdownOutput();
             JsonNode request = request(lines);
             assertThat(request.path("ask").asText()).isNotNull();
             if (request.has("network")) {
-                var network = NetworkJson.of(request.get("network"));
-                assertThat(NetworkJson.of(NetworkJson.toJson(network))).isEqualTo(network);
+                var network = RequestCodec.decode(request.get("network"), NetworkJson.class)
+                        .toSpec();
+                assertThat(resent(NetworkJson.of(network), NetworkJson.class).toSpec())
+                        .isEqualTo(network);
             }
             if (request.has("endpoint")) {
-                var endpoint = EndpointJson.of(request.get("endpoint"));
-                assertThat(EndpointJson.of(EndpointJson.toJson(endpoint))).isEqualTo(endpoint);
+                var endpoint = RequestCodec.decode(request.get("endpoint"), EndpointJson.class)
+                        .toSpec();
+                assertThat(resent(EndpointJson.of(endpoint, false), EndpointJson.class)
+                                .toSpec())
+                        .isEqualTo(endpoint);
             }
             if (request.has("service")) {
-                var service = ServiceJson.of(request.get("service"));
-                assertThat(ServiceJson.of(ServiceJson.toJson(service))).isEqualTo(service);
+                var service = service(request.get("service"));
+                assertThat(resent(ServiceJson.of(service), ServiceJson.class).toSpec())
+                        .isEqualTo(service);
             }
         } catch (BadInput | IOException e) {
             assertThat(e.getMessage()).isNotBlank();
@@ -68,5 +79,17 @@ class ConnectionFuzzTest {
             throw new BadInput("nothing was asked");
         }
         return Framing.of(first.get()).request(first.get(), lines);
+    }
+
+    private static ServiceSpec service(JsonNode json) {
+        try {
+            return RequestCodec.decode(json, ServiceJson.class).toSpec();
+        } catch (IllegalArgumentException e) { // The server rejects the request in the same way.
+            throw new BadInput(e);
+        }
+    }
+
+    private static <T> T resent(T value, Class<T> type) {
+        return RequestCodec.decode(RequestCodec.encodeFields(value), type);
     }
 }

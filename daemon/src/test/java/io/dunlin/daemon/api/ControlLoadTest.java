@@ -4,9 +4,9 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.request.Operation;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ControlLoadTest {
     private static final String OK = "{\"ok\":true}\n";
-    private static final Request.Answer DONE = Request.Answer.of(Map.of("ok", true));
+    private static final Response DONE = Response.of(Map.of("ok", true));
 
     private final List<SocketChannel> clients = new ArrayList<>();
     private final AtomicInteger entered = new AtomicInteger();
@@ -44,48 +43,34 @@ class ControlLoadTest {
 
     private ControlServer server;
 
-    private record Canned(String name, boolean isQuestion, boolean isStream, Function<JsonNode, Answer> work)
-            implements Request {
-        @Override
-        public String form() {
-            return name;
-        }
-
-        @Override
-        public Answer answer(JsonNode request) {
-            return work.apply(request);
-        }
-    }
-
     @BeforeEach
     void start() throws IOException {
-        List<Request> requests = List.of(
-                new Canned("status", true, false, _ -> DONE),
-                new Canned("large", true, false, _ -> {
+        var routes = RouteTable.of(
+                new Route("status", Operation.Kind.QUERY, _ -> DONE),
+                new Route("large", Operation.Kind.QUERY, _ -> {
                     entered.incrementAndGet();
-                    return Request.Answer.of("x".repeat(1 << 20));
+                    return Response.of("x".repeat(1 << 20));
                 }),
-                new Canned("cni", false, false, _ -> {
+                new Route("cni", Operation.Kind.COMMAND, _ -> {
                     entered.incrementAndGet();
                     quorum.join();
                     return DONE;
                 }),
-                new Canned("follow", false, true, _ -> client -> {
+                new Route("follow", Operation.Kind.STREAM, _ -> client -> {
                     entered.incrementAndGet();
-                    client.awaitItsEnd();
+                    client.awaitDisconnect();
                 }),
-                new Canned(
+                new Route(
                         "overflow",
-                        false,
-                        false,
-                        _ -> Request.Answer.of(Math.addExact(Long.MAX_VALUE, 1L + entered.get()))),
-                new Canned("path", false, false, _ -> Request.Answer.of(Path.of("a\0b"))),
-                new Canned("late", false, false, _ -> client -> {
+                        Operation.Kind.COMMAND,
+                        _ -> Response.of(Math.addExact(Long.MAX_VALUE, 1L + entered.get()))),
+                new Route("path", Operation.Kind.COMMAND, _ -> Response.of(Path.of("a\0b"))),
+                new Route("late", Operation.Kind.COMMAND, _ -> client -> {
                     client.send(1);
                     throw new UnsupportedOperationException("halfway");
                 }));
         // With this timeout, only eviction can make room within a test's time.
-        server = ControlServer.start(requests, directory.resolve("s"), Duration.ofHours(1));
+        server = ControlServer.start(routes, directory.resolve("s"), Duration.ofHours(1));
     }
 
     @AfterEach
@@ -120,11 +105,11 @@ class ControlLoadTest {
     @Test
     void callsBeyondTheLimitsQueueAndAllSucceed() throws IOException {
         var calls = new ArrayList<SocketChannel>();
-        for (int i = 0; i < ControlServer.MOST_CONNECTIONS + 100; i++) {
+        for (int i = 0; i < ControlServer.MAX_CONNECTIONS + 100; i++) {
             calls.add(send("POST /v1/cni HTTP/1.1\r\nContent-Length: 2\r\n\r\n{}"));
         }
-        await(() -> entered.get() >= ControlServer.MAX_CHANGES);
-        assertThat(entered).hasValue(ControlServer.MAX_CHANGES);
+        await(() -> entered.get() >= ControlServer.MAX_COMMANDS);
+        assertThat(entered).hasValue(ControlServer.MAX_COMMANDS);
 
         quorum.complete(true);
         for (SocketChannel call : calls) {
@@ -134,17 +119,17 @@ class ControlLoadTest {
 
     @Test
     void queriesAreAnsweredWhileChangesAreBlocked() throws IOException {
-        for (int i = 0; i < 2 * ControlServer.MAX_CHANGES; i++) {
+        for (int i = 0; i < 2 * ControlServer.MAX_COMMANDS; i++) {
             ask("cni");
         }
-        await(() -> entered.get() == ControlServer.MAX_CHANGES);
+        await(() -> entered.get() == ControlServer.MAX_COMMANDS);
 
         assertThat(answer(ask("status"))).isEqualTo(OK);
     }
 
     @Test
     void idleClientsAndHalfSentRequestsGiveWay() throws IOException {
-        for (int i = 0; i < ControlServer.MOST_CONNECTIONS + 20; i++) {
+        for (int i = 0; i < ControlServer.MAX_CONNECTIONS + 20; i++) {
             send(List.of("", "{\"ask\"", "GET /v1/status HTTP/1.1\r\n").get(i % 3));
         }
 
@@ -180,7 +165,7 @@ class ControlLoadTest {
                 .contains("halfway");
         assertThat(answer(ask("overflow"))).startsWith("{\"error\":\"internal error");
         assertThat(answer(send("POST /v1/overflow HTTP/1.1\r\n\r\n"))).startsWith("HTTP/1.1 500");
-        assertThat(server.troubles()).singleElement().asString().contains("overflow", "ArithmeticException");
+        assertThat(server.recentErrors()).singleElement().asString().contains("overflow", "ArithmeticException");
 
         SocketChannel cutOff = send("POST /v1/status HTTP/1.1\r\nContent-Length: 9\r\n\r\n{");
         cutOff.shutdownOutput();
@@ -198,7 +183,7 @@ class ControlLoadTest {
     void anOversizedRequestIsRefusedAlsoWhileTheClientIsStillSending() throws IOException {
         var request = JsonNodeFactory.instance.objectNode().put("ask", "status").put("x", "x".repeat(2 << 20));
         try (var client = ControlClient.connect(directory.resolve("s"))) {
-            assertThatThrownBy(() -> client.ask(request, JsonNode.class, () -> {}))
+            assertThatThrownBy(() -> client.sendJson(request))
                     .isInstanceOf(BadInput.class)
                     .hasMessageContaining("the request is too large: the maximum is 65536 bytes");
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.request.NodeRequests.GetStats;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -38,8 +39,8 @@ class ControlServerTest extends NodeUnderControl {
         assertThat(path).doesNotExist();
         assertThatThrownBy(() -> ControlClient.connect(path))
                 .isInstanceOf(BadInput.class)
-                .hasMessage("no node runs here: there is no control socket " + path
-                        + " (start one with overlay-node run, or name it with --node or --control)");
+                .hasMessage("no node is running: there is no control socket " + path
+                        + " (start one with overlay-node run, or select one with --node or --control)");
     }
 
     @Test
@@ -63,7 +64,7 @@ class ControlServerTest extends NodeUnderControl {
 
         try (var _ = ControlServer.start(requests(node, false), left);
                 var client = ControlClient.connect(left)) {
-            assertThat(client.stats().node()).isEqualTo("n");
+            assertThat(client.send(new GetStats()).node()).isEqualTo("n");
         }
         assertThat(left).doesNotExist();
     }
@@ -98,16 +99,17 @@ class ControlServerTest extends NodeUnderControl {
     void refusesGarbageAndGoesOn() {
         assertThat(ask("GET /\r\n")).startsWith("{\"error\":\"not JSON");
         assertThat(ask("GET / HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400 Bad Request\r\n");
-        assertThat(ask("[]\n")).startsWith("{\"error\":\"a request is ");
-        assertThat(ask("null\n")).startsWith("{\"error\":\"a request is ");
+        assertThat(ask("[]\n")).startsWith("{\"error\":\"unknown request ");
+        assertThat(ask("null\n")).startsWith("{\"error\":\"unknown request ");
         assertThat(ask("\n")).startsWith("{\"error\":");
         assertThat(ask("{\"ask\":\"stop\"}\n"))
-                .startsWith("{\"error\":\"a request is ")
+                .startsWith("{\"error\":\"unknown request ")
                 .contains("stats", "trace", "keys", "rotate", "reveal", "pools", "reclaim")
                 .contains("services", "create-service", "inspect-service", "remove-service", "drain");
         assertThat(ask("{\"ask\":\"trace\",\"packets\":99999999999}\n"))
-                .startsWith("{\"error\":\"packets 99999999999: allowed");
-        assertThat(ask("{\"ask\":\"trace\",\"packets\":-1}\n")).startsWith("{\"error\":\"packets -1: allowed");
+                .startsWith("{\"error\":\"invalid packet count 99999999999: expected");
+        assertThat(ask("{\"ask\":\"trace\",\"packets\":-1}\n"))
+                .startsWith("{\"error\":\"invalid packet count -1: expected");
         assertThat(ask("[".repeat(1000) + "\n")).startsWith("{\"error\":\"not JSON");
         assertThat(ask("\u0000\u0001\n")).startsWith("{\"error\":\"not JSON");
         assertThat(ask("{\"ask\":\"stats\"}\n")).contains("\"node\":\"n\"");
@@ -115,7 +117,7 @@ class ControlServerTest extends NodeUnderControl {
 
     @Test
     void refusesALineThatIsTooLong() {
-        assertThat(ask("x".repeat(ControlServer.LONGEST_REQUEST)))
+        assertThat(ask("x".repeat(ControlServer.MAX_REQUEST_BYTES)))
                 .startsWith("{\"error\":\"the request is too large: the maximum is 65536 bytes");
     }
 

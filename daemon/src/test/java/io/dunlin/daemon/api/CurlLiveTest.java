@@ -45,16 +45,16 @@ class CurlLiveTest extends NodeUnderControl {
                 .endsWith("\n# EOF\n200");
         assertThat(curl("/v1/metrics?format=prometheus")).startsWith("{\"text\":\"# TYPE ");
         assertThat(curl("/v1/metrics?format=xml"))
-                .contains("allowed are openmetrics and prometheus")
+                .contains("expected openmetrics or prometheus")
                 .endsWith("400");
     }
 
     @Test
     void saysWhatIsWrong() {
-        assertThat(curl("/v1/fly")).contains("a request is").endsWith("404");
-        assertThat(curl("/status")).contains("/v1/ASK").endsWith("400");
+        assertThat(curl("/v1/fly")).contains("unknown request").endsWith("404");
+        assertThat(curl("/status")).contains("/v1/REQUEST").endsWith("400");
         assertThat(curl("/v1/remove-network?network=backend"))
-                .contains("ask with POST")
+                .contains("use POST")
                 .endsWith("400");
         assertThat(curl("/v1/remove-network", "-d", "{\"network\":\"backend\"}"))
                 .endsWith("400");
@@ -62,6 +62,6 @@ class CurlLiveTest extends NodeUnderControl {
         assertThat(curl("/v1/create-network", "-d", " ".repeat(70_000)))
                 .contains("the request is too large")
                 .endsWith("400");
-        assertThat(curl("/v1/status", "-X", "DELETE")).contains("allowed are GET and POST");
+        assertThat(curl("/v1/status", "-X", "DELETE")).contains("expected GET or POST");
     }
 }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
-import io.dunlin.daemon.handlers.Requests;
+import io.dunlin.daemon.handlers.Routes;
+import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.Participation;
 import io.dunlin.node.upkeep.Upkeep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,7 +57,8 @@ public class NodeUnderControl {
         node = OverlayNode.start(config);
         file = plan(config);
         var reload = FileReload.of(node, file, () -> file, upkeep, _ -> {});
-        server = ControlServer.start(Requests.of(node, reload, false), path);
+        server =
+                ControlServer.start(Routes.forNode(node, reload, false, Participation.AS_TOLD, Optional.empty()), path);
     }
 
     private static NodePlan plan(NodeConfig config) {
@@ -71,10 +74,20 @@ public class NodeUnderControl {
     }
 
     /** All requests, to a node whose file says nothing of networks. */
-    public static List<Request> requests(OverlayNode node, boolean mayReveal) {
+    public static RouteTable requests(OverlayNode node, boolean mayReveal) {
+        return requests(node, mayReveal, Optional.empty());
+    }
+
+    /** Returns the routes of a node that may be in a swarm, and whose configuration has no networks. */
+    public static RouteTable requests(OverlayNode node, boolean mayReveal, Optional<SwarmControl> swarm) {
         NodePlan plan = plan(node.config());
 
-        return Requests.of(node, FileReload.of(node, plan, () -> plan, new Upkeep(), _ -> {}), mayReveal);
+        return Routes.forNode(
+                node,
+                FileReload.of(node, plan, () -> plan, new Upkeep(), _ -> {}),
+                mayReveal,
+                Participation.AS_TOLD,
+                swarm);
     }
 
     @AfterEach

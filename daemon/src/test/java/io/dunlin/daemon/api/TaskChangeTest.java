@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.daemon.api.TaskChange.Tasks;
+import io.dunlin.daemon.api.request.RequestCodec;
+import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.api.spec.TaskChange.Tasks;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
@@ -19,8 +21,7 @@ class TaskChangeTest {
     private static final JsonMapper JSON = new JsonMapper();
 
     private static TaskChange change(String tasks) throws JsonProcessingException {
-        return TaskChange.of(JSON.readTree("{\"tasks\":{" + tasks.replace('\'', '"') + "}}"))
-                .orElseThrow();
+        return RequestCodec.decode(JSON.readTree("{" + tasks.replace('\'', '"') + "}"), TaskChange.class);
     }
 
     @Test
@@ -32,14 +33,14 @@ class TaskChangeTest {
         assertThat(before.spec().stopGrace()).isEqualTo(Duration.ofMinutes(1));
 
         Tasks after = change("'image':'nginx:2','withoutEnvironment':['A'],'onFailure':'rollback'")
-                .change(before);
+                .applyTo(before);
         assertThat(after.spec().command()).containsExactly("nginx:2", "-g", "x");
         assertThat(after.spec().environment()).containsExactly("B=2=3");
         assertThat(after.spec().stopGrace()).isEqualTo(Duration.ofMinutes(1));
         assertThat(after.replicas().count()).isEqualTo(3);
         assertThat(after.replicas().constraints()).containsExactly("node.role==worker");
         assertThat(after.replicas().exchange()).isEqualTo(new Replicas.Exchange(1, Duration.ofSeconds(5), true, true));
-        assertThat(change("'arguments':[]").change(after).spec().command()).containsExactly("nginx:2");
+        assertThat(change("'arguments':[]").applyTo(after).spec().command()).containsExactly("nginx:2");
     }
 
     @ParameterizedTest
@@ -58,18 +59,18 @@ class TaskChangeTest {
             'image':'a','environment':['A']           | variable number 1 has no "="
             'image':'a','environment':['KEY:hunter2'] | variable KEY has no "="
             'image':'a','environment':['KEY hunter2=']| variable KEY has no "="
-            'image':'a','environment':{'A':'hunter2'} | "environment": allowed is a list
-            'image':'a','environment':'A=hunter2'     | "environment": allowed is a list
-            'image':'a','cpus':'Infinity'             | "Infinity" processors
+            'image':'a','environment':{'A':'hunter2'} | for "environment": expected an array
+            'image':'a','environment':'A=hunter2'     | for "environment": expected an array
+            'image':'a','cpus':'Infinity'             | invalid CPU count "Infinity"
             'image':'a','stopGrace':'9999999999999h'  | grace period must be between
-            'image':'a','memory':'64X'                | memory "64X": allowed is
-            'image':'a','cpus':'two'                  | "two" processors: allowed is
+            'image':'a','memory':'64X'                | memory size "64X": expected
+            'image':'a','cpus':'two'                  | CPU count "two": expected
             'image':'a','restart':'always'            | restart condition "always": allowed are
-            'image':'a','order':'newest'              | "order" newest: allowed are start-first and stop-first
+            'image':'a','order':'newest'              | update order "newest": expected start-first or stop-first
             'image':'a','stopSignal':'STOPP'          | signal STOPP
             'image':'a','replicas':-1                 | -1 replicas
             'image':'a','everyNode':true,'replicas':1 | runs on every node has no number
-            'image':'a','replica':1                   | "replica": allowed here are
+            'image':'a','replica':1                   | unknown field "replica": expected one of
             """)
     void refusesWhatCannotBe(String tasks, String reason) {
         assertThatThrownBy(() -> change(tasks).create())
@@ -82,7 +83,7 @@ class TaskChangeTest {
     void aServiceStaysOfItsKind() throws JsonProcessingException {
         var program = new Tasks(TaskSpec.program("/usr/bin/api"), Replicas.of(1));
         TaskChange image = change("'image':'nginx'");
-        assertThatThrownBy(() -> image.change(program))
+        assertThatThrownBy(() -> image.applyTo(program))
                 .isInstanceOf(BadInput.class)
                 .hasMessageContaining("the service runs a program");
     }

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
+import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
+import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
@@ -43,7 +46,8 @@ class ForwardTest extends NodeUnderControl {
     @BeforeEach
     void workload() throws IOException {
         try (var client = ControlClient.connect(path)) {
-            var _ = client.createNetwork(NetworkSpec.named("backend").subnet("10.0.0.0/24"), () -> {});
+            var _ = client.sendAndWait(new CreateNetwork(
+                    NetworkJson.of(NetworkSpec.named("backend").subnet("10.0.0.0/24"))));
         }
         endpoint = node.networks().getFirst().attach(EndpointSpec.named("web").sockets());
         ServerSocket listening = endpoint.serverSocketFactory().createServerSocket(80);
@@ -61,7 +65,9 @@ class ForwardTest extends NodeUnderControl {
         Thread.ofVirtual().start(() -> {
             try {
                 client.forward(
-                        null, "0", target, false, (address, network) -> lines.add(address + " " + network), lines::add);
+                        new ForwardPort(null, "0", target, false),
+                        (address, network) -> lines.add(address + " " + network),
+                        lines::add);
             } catch (IOException e) {
                 lines.add("ended");
             }
@@ -150,7 +156,8 @@ class ForwardTest extends NodeUnderControl {
         try (var client = ControlClient.connect(path)) {
             Thread.ofVirtual().start(() -> {
                 try {
-                    client.forward(null, null, "web:80", false, (path, _) -> lines.add(path), lines::add);
+                    client.forward(
+                            new ForwardPort(null, null, "web:80", false), (path, _) -> lines.add(path), lines::add);
                 } catch (IOException e) {
                     lines.add("ended");
                 }
@@ -184,7 +191,10 @@ class ForwardTest extends NodeUnderControl {
                 var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> {
                 try {
-                    client.forward(null, "localhost:0", "web:53", true, (address, _) -> lines.add(address), lines::add);
+                    client.forward(
+                            new ForwardPort(null, "localhost:0", "web:53", true),
+                            (address, _) -> lines.add(address),
+                            lines::add);
                 } catch (IOException e) {
                     lines.add("ended");
                 }
@@ -215,7 +225,8 @@ class ForwardTest extends NodeUnderControl {
 
     private void refuses(String listen, String target, String reason) throws IOException {
         try (var client = ControlClient.connect(path)) {
-            assertThatThrownBy(() -> client.forward(null, listen, target, false, (_, _) -> {}, _ -> {}))
+            assertThatThrownBy(
+                            () -> client.forward(new ForwardPort(null, listen, target, false), (_, _) -> {}, _ -> {}))
                     .isInstanceOf(BadInput.class)
                     .hasMessageStartingWith("the node refused: " + reason);
         }

@@ -2,6 +2,7 @@ package io.dunlin.daemon.handlers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.api.NodeUnderControl;
@@ -9,6 +10,11 @@ import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.PoolsReply;
 import io.dunlin.daemon.api.reply.StatsReply;
 import io.dunlin.daemon.api.reply.StatusReply;
+import io.dunlin.daemon.api.request.NodeRequests.GetPools;
+import io.dunlin.daemon.api.request.NodeRequests.GetStats;
+import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
+import io.dunlin.daemon.api.request.NodeRequests.ReclaimAddresses;
+import io.dunlin.daemon.api.request.NodeRequests.RevealKeys;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.ipsec.OutboundSa;
@@ -45,7 +51,7 @@ class NodeRequestsTest extends NodeUnderControl {
 
         StatsReply stats;
         try (var client = ControlClient.connect(path)) {
-            stats = client.stats();
+            stats = client.send(new GetStats());
         }
 
         assertThat(stats.node()).isEqualTo("n");
@@ -74,7 +80,7 @@ class NodeRequestsTest extends NodeUnderControl {
 
         StatusReply status;
         try (var client = ControlClient.connect(path)) {
-            status = client.status();
+            status = client.send(new GetStatus());
         }
 
         assertThat(status.node()).isEqualTo("n");
@@ -101,19 +107,24 @@ class NodeRequestsTest extends NodeUnderControl {
         var network = node.network(NetworkSpec.named("backend").vni(7));
         network.attach(EndpointSpec.named("e").inMemory());
         try (var client = ControlClient.connect(path)) {
-            PoolsReply pools = client.pools();
-            assertThat(pools.lines())
+            PoolsReply pools = client.send(new GetPools());
+            assertThat(pools.pools())
+                    .extracting("pool", "granted", "size", "quarantined")
                     .containsExactly(
-                            "10.0.0.0/8 cut into /24: 1 of 65536 granted, 0 in quarantine",
-                            "VNIs 4096 to 16777215: 0 of 16773120 granted, 0 in quarantine",
-                            "network backend: VNI 7, [10.0.0.0/24], owner n",
-                            "  10.0.0.0/24: 1 of 253 granted, 0 in quarantine");
+                            tuple("10.0.0.0/8 cut into /24", "1", "65536", "0"),
+                            tuple("VNIs 4096 to 16777215", "0", "16773120", "0"));
+            assertThat(pools.networks())
+                    .extracting("name", "vni", "subnets", "owner", "encrypted", "internal")
+                    .containsExactly(tuple("backend", 7, List.of("10.0.0.0/24"), "n", false, false));
+            assertThat(pools.networks().getFirst().usage())
+                    .extracting("pool", "granted", "size", "quarantined")
+                    .containsExactly(tuple("10.0.0.0/24", "1", "253", "0"));
         }
         try (var client = ControlClient.connect(path)) {
-            assertThat(client.reclaim("gone")).isZero();
+            assertThat(client.send(new ReclaimAddresses("gone")).endpoints()).isZero();
         }
         try (var client = ControlClient.connect(path)) {
-            assertThatThrownBy(() -> client.reclaim("n"))
+            assertThatThrownBy(() -> client.send(new ReclaimAddresses("n")))
                     .isInstanceOf(BadInput.class)
                     .hasMessage(
                             "the node refused: node \"n\" is there, and has its addresses: only those of a node that is gone can be taken");
@@ -132,7 +143,7 @@ class NodeRequestsTest extends NodeUnderControl {
         try (var gossiping = OverlayNode.start(config);
                 var _ = ControlServer.start(requests(gossiping, false), socket);
                 var client = ControlClient.connect(socket)) {
-            assertThat(client.stats().cluster()).isEqualTo(new ClusterStats(1, 0, 0, 0, Map.of()));
+            assertThat(client.send(new GetStats()).cluster()).isEqualTo(new ClusterStats(1, 0, 0, 0, Map.of()));
         }
     }
 
@@ -171,17 +182,16 @@ class NodeRequestsTest extends NodeUnderControl {
         node.associate(associations);
         assertThat(ask("{\"ask\":\"reveal\"}\n")).contains("\"error\"").doesNotContain("0001020304");
         try (var client = ControlClient.connect(path)) {
-            assertThatThrownBy(client::reveal)
+            assertThatThrownBy(() -> client.send(new RevealKeys()))
                     .isInstanceOf(BadInput.class)
                     .hasMessage(
-                            "the node refused: node n shows its keys to nobody: only one started with overlay-node run"
-                                    + " --unsafe-show-keys does");
+                            "the node refused: node n does not reveal its keys: start it with overlay-node run --unsafe-show-keys to allow that");
         }
 
         Path showing = directory.resolve("showing.sock");
         try (var _ = ControlServer.start(requests(node, true), showing);
                 var client = ControlClient.connect(showing)) {
-            assertThat(client.reveal())
+            assertThat(client.send(new RevealKeys()).lines())
                     .containsExactly("\"IPv4\",\"127.0.0.1\",\"192.0.2.2\",\"0x00001001\","
                             + "\"AES-GCM with 16 octet ICV [RFC4106]\",\"0x000102030405060708090a0b0c0d0e0fa0a1a2a3\","
                             + "\"NULL\",\"\"");
@@ -195,7 +205,7 @@ class NodeRequestsTest extends NodeUnderControl {
         for (String what : List.of("keys", "rotate")) {
             assertThat(ask("{\"ask\":\"" + what + "\"}\n"))
                     .startsWith(
-                            "{\"error\":\"node n has no keys that turn: they are those of nodes that gossip with a keyFile");
+                            "{\"error\":\"node n does not rotate keys: key rotation requires gossip with a keyFile");
         }
     }
 }

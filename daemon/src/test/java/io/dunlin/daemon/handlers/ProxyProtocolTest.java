@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
+import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
+import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PublishedPort;
@@ -18,6 +21,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,13 +40,14 @@ class ProxyProtocolTest extends NodeUnderControl {
     /** Publishes a service with these options, and returns where its backend takes connections. */
     private ServerSocket publish(String options) throws IOException {
         try (var client = ControlClient.connect(path)) {
-            client.createNetwork(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"), () -> {});
+            client.sendAndWait(new CreateNetwork(
+                    NetworkJson.of(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"))));
         }
         try (var client = ControlClient.connect(path)) {
             String port = "published=" + HOST + ":" + PORT + ",target=80," + options;
-            published = client.createService("backend", ServiceSpec.named("web"), PublishedPort.parse(port), () -> {})
-                    .services()
-                    .getFirst()
+            var request = CreateService.of("backend", ServiceSpec.named("web"), PublishedPort.parse(port), null);
+            published = Objects.requireNonNull(
+                            client.sendAndWait(request).services().getFirst().endpoint())
                     .text();
         }
         ServerSocket backend = node.networks()
@@ -84,7 +89,7 @@ class ProxyProtocolTest extends NodeUnderControl {
     @Test
     void aBackendIsToldOfItsClientBeforeThatSaysAnything() throws IOException {
         ServerSocket backend = publish("proxy=v1");
-        assertThat(published).contains(HOST + ":" + PORT + "->80/tcp proxy=v1,");
+        assertThat(published).isEqualTo(HOST + ":" + PORT + "->80/tcp proxy=v1");
         try (Socket client = call(CLIENT, "");
                 Socket accepted = backend.accept()) {
             String header = "PROXY TCP4 " + CLIENT + " " + HOST + " " + client.getLocalPort() + " " + PORT + "\r\n";
@@ -97,7 +102,7 @@ class ProxyProtocolTest extends NodeUnderControl {
     @Test
     void aTrustedBalancerNamesTheClientAndOthersDoNot() throws IOException {
         ServerSocket backend = publish("balancer=" + BALANCER);
-        assertThat(published).contains(" balancer=" + BALANCER + "/32,");
+        assertThat(published).endsWith(" balancer=" + BALANCER + "/32");
         try (Socket balancer = call(BALANCER, NAMED.substring(0, 20))) {
             balancer.getOutputStream().write((NAMED.substring(20) + "hello").getBytes(StandardCharsets.US_ASCII));
             try (Socket accepted = backend.accept()) {

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.api.NodeUnderControl;
-import io.dunlin.daemon.api.PublishedChange;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
+import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
+import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
+import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
+import io.dunlin.daemon.api.spec.NetworkJson;
+import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
@@ -53,14 +58,18 @@ class PublishedPortsTest extends NodeUnderControl {
     }
 
     private ServicesReply publish(String port) throws IOException {
-        return ask(client -> client.createService(
-                "backend", ServiceSpec.named("web"), PublishedPort.parse(HOST + ":" + port), () -> {}));
+        return ask(client -> client.sendAndWait(
+                CreateService.of("backend", ServiceSpec.named("web"), PublishedPort.parse(HOST + ":" + port), null)));
+    }
+
+    private static String published(ServicesReply reply) {
+        return Objects.requireNonNull(reply.services().getFirst().endpoint()).text();
     }
 
     private void begin() throws IOException {
-        ask(client -> client.createNetwork(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"), () -> {}));
-        assertThat(publish(PORT + ":80").services().getFirst().lines())
-                .contains("  published: " + HOST + ":" + PORT + "->80/tcp");
+        ask(client -> client.sendAndWait(new CreateNetwork(
+                NetworkJson.of(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24")))));
+        assertThat(published(publish(PORT + ":80"))).isEqualTo(HOST + ":" + PORT + "->80/tcp");
     }
 
     private Web serve() throws IOException {
@@ -265,7 +274,7 @@ class PublishedPortsTest extends NodeUnderControl {
 
     private void publishMore(String port) throws IOException {
         var change = new PublishedChange(PublishedPort.parse(port), List.of());
-        ask(client -> client.publish(null, "web", change));
+        ask(client -> client.send(UpdateService.of(null, "web", change, null)));
     }
 
     @Test
@@ -300,7 +309,7 @@ class PublishedPortsTest extends NodeUnderControl {
 
     private List<Integer> hostPorts() {
         try {
-            PublishedPorts ports = ask(client -> client.inspectService(null, "web"))
+            PublishedPorts ports = ask(client -> client.send(new InspectService(null, "web")))
                     .services()
                     .getFirst()
                     .endpoint();
@@ -334,15 +343,12 @@ class PublishedPortsTest extends NodeUnderControl {
         var change = new PublishedChange(
                 PublishedPort.parse(HOST + ":" + second + ":80"), PublishedPort.parse(PORT + ":80"));
         try (Pair _ = connect(web)) {
-            assertThat(ask(client -> client.publish(null, "WEB", change))
-                            .services()
-                            .getFirst()
-                            .lines())
-                    .contains("  published: " + HOST + ":" + second + "->80/tcp");
+            assertThat(published(ask(client -> client.send(UpdateService.of(null, "WEB", change, null)))))
+                    .isEqualTo(HOST + ":" + second + "->80/tcp");
             await(() -> !isOpen());
         }
-        assertThatThrownBy(() -> ask(client -> client.publish(null, "web", change)))
+        assertThatThrownBy(() -> ask(client -> client.send(UpdateService.of(null, "web", change, null))))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining("service \"web\" publishes no port for " + PORT + ":80/tcp: it has " + HOST);
+                .hasMessageContaining("service \"web\" does not publish " + PORT + ":80/tcp (published: " + HOST);
     }
 }

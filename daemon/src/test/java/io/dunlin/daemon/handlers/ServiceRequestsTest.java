@@ -8,6 +8,11 @@ import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
+import io.dunlin.daemon.api.request.ServiceRequests.DrainBackend;
+import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
+import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
+import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
@@ -34,8 +39,6 @@ class ServiceRequestsTest extends NodeUnderControl {
         return spec;
     }
 
-    private static void unasked() {}
-
     private interface Asking {
         ServicesReply ask(ControlClient client) throws IOException;
     }
@@ -53,8 +56,8 @@ class ServiceRequestsTest extends NodeUnderControl {
     @Test
     void makesShowsDrainsAndRemovesServices() throws IOException {
         refuses(
-                client -> client.createService(null, web("80"), ServiceRequestsTest::unasked),
-                "node n is part of no network");
+                client -> client.sendAndWait(CreateService.of(null, web("80"), List.of(), null)),
+                "node n is not attached to any network");
         var network = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"));
         network.attach(EndpointSpec.named("web.1").service("web").weight(2).inMemory());
         network.attach(EndpointSpec.named("db").inMemory());
@@ -72,65 +75,66 @@ class ServiceRequestsTest extends NodeUnderControl {
                 "n",
                 List.of("n"),
                 List.of(backend),
-                new PublishedPorts(List.of()));
+                new PublishedPorts(List.of()),
+                null);
 
-        assertThat(ask(client -> client.createService(null, web("80:8080", "53/udp"), ServiceRequestsTest::unasked))
+        assertThat(ask(client -> client.sendAndWait(CreateService.of(null, web("80:8080", "53/udp"), List.of(), null)))
                         .services())
                 .containsExactly(service);
-        assertThat(ask(ControlClient::services).services()).containsExactly(service);
-        assertThat(ask(client -> client.inspectService("backend", "WEB")).services())
+        assertThat(ask(client -> client.send(new ListServices())).services()).containsExactly(service);
+        assertThat(ask(client -> client.send(new InspectService("backend", "WEB")))
+                        .services())
                 .containsExactly(service);
-        assertThat(service.text()).isEqualTo("backend/web: 10.0.0.4, 80:8080/tcp, 53/udp, 1 of 1 backends healthy");
-        assertThat(service.lines())
-                .containsExactly(
-                        "service web of network backend, made by n, told by n",
-                        "  VIP 10.0.0.4, ports 80:8080/tcp, 53/udp, least-flows, prefers local",
-                        "  health: tcp:8080 every 500 ms, timeout 500 ms, 3 retries",
-                        "  web.1 on n: 10.0.0.2, weight 2, healthy, flows from here 0");
+
         refuses(
-                client -> client.createService(null, web("80"), ServiceRequestsTest::unasked),
+                client -> client.sendAndWait(CreateService.of(null, web("80"), List.of(), null)),
                 "network \"backend\" has a service \"web\" already");
         refuses(
-                client -> client.inspectService("front", "web"),
-                "node n is not part of network \"front\": it is of [backend]");
+                client -> client.send(new InspectService("front", "web")),
+                "node n is not attached to network \"front\" (attached: backend)");
         refuses(
-                client -> client.drain(null, "web", "db", Duration.ZERO),
+                client -> client.send(new DrainBackend(null, "web", "db", Duration.ZERO.toMillis(), false)),
                 "service \"web\" has no backend \"db\": it has [web.1]");
         refuses(
-                client -> client.drain(null, "web", "web.1", Duration.ofDays(2)),
+                client -> client.send(new DrainBackend(
+                        null, "web", "web.1", Duration.ofDays(2).toMillis(), false)),
                 "drain of PT48H: allowed are 0 s to PT24H");
-        assertThat(ask(client -> client.drain(null, "web", "web.1", Duration.ofMinutes(1)))
+        assertThat(ask(client -> client.send(new DrainBackend(
+                                null, "web", "web.1", Duration.ofMinutes(1).toMillis(), false)))
                         .services()
                         .getFirst()
                         .backends()
                         .getFirst()
                         .state())
                 .isEqualTo("draining");
-        assertThat(ask(client -> client.resume(null, "web", "web.1")).services())
+        assertThat(ask(client -> client.send(new DrainBackend(null, "web", "web.1", null, true)))
+                        .services())
                 .containsExactly(service);
-        assertThat(ask(client -> client.removeService(null, "web")).services()).containsExactly(service);
-        assertThat(ask(ControlClient::services).services()).isEmpty();
+        assertThat(ask(client -> client.send(new RemoveService(null, "web"))).services())
+                .containsExactly(service);
+        assertThat(ask(client -> client.send(new ListServices())).services()).isEmpty();
         refuses(
-                client -> client.removeService(null, "web"),
-                "network \"backend\" has no service \"web\": overlay-node service ls shows those there are");
+                client -> client.send(new RemoveService(null, "web")),
+                "network \"backend\" has no service \"web\": list the services with overlay-node service ls");
     }
 
     @Test
     void aServiceIsWhatItsRequestSaysAndNothingElse() throws IOException {
         node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"));
         var refusals = Map.of(
-                "{}", "\"name\" is missing: a text",
-                "[]", "[] is no JSON object",
+                "{}", "missing field \"name\": expected a string",
+                "[]", "invalid value [] for \"service\": expected an object",
                 "{\"name\":\"web\",\"port\":[\"80\"]}",
-                        "\"port\": allowed here are name, vips, ports, mode, strategy, prefersLocal, health, intervalMillis,"
+                        "unknown field \"port\": expected one of name, vips, ports, mode, strategy, prefersLocal, health, intervalMillis,"
                                 + " timeoutMillis, retries",
-                "{\"name\":\"web\",\"ports\":\"80\"}", "\"ports\" \"80\": allowed is a list of texts",
-                "{\"name\":\"web\",\"ports\":[80]}", "\"ports\" [80]: allowed is a list of texts",
-                "{\"name\":\"web\",\"mode\":1}", "\"mode\" 1: allowed is a text",
+                "{\"name\":\"web\",\"ports\":\"80\"}",
+                        "invalid value \"80\" for \"ports\": expected an array of strings",
+                "{\"name\":\"web\",\"ports\":[80]}", "invalid value [80] for \"ports\": expected an array of strings",
+                "{\"name\":\"web\",\"mode\":1}", "invalid value 1 for \"mode\": expected a string",
                 "{\"name\":\"web\",\"retries\":1}",
-                        "a health check's interval, timeout or retries without the check: add the check, tcp:PORT or udp:PORT",
+                        "a health check interval, timeout or retry count needs a health check: add tcp:PORT or udp:PORT",
                 "{\"name\":\"web\",\"health\":\"tcp:1\",\"retries\":\"1\"}",
-                        "\"retries\" \"1\": allowed is a whole number",
+                        "invalid value \"1\" for \"retries\": expected a 32-bit integer",
                 "{\"name\":\"web\",\"health\":\"tcp:1\",\"intervalMillis\":0}",
                         "health check with interval PT0S: allowed are PT0.1S to PT1H",
                 "{\"name\":\"web\",\"health\":\"tcp:1\",\"timeoutMillis\":9223372036854775807}",
@@ -140,17 +144,21 @@ class ServiceRequestsTest extends NodeUnderControl {
                     .isEqualTo(refusal.getValue());
         }
         assertThat(error(ask("{\"ask\":\"create-service\"}\n")))
-                .isEqualTo("\"service\" is missing: {\"name\":SERVICE}");
-        assertThat(ask(ControlClient::services).services()).isEmpty();
+                .isEqualTo("missing field \"service\": expected an object");
+        assertThat(ask(client -> client.send(new ListServices())).services()).isEmpty();
 
         assertThat(
                         ask(
                                 "{\"ask\":\"create-service\",\"service\":{\"name\":\"db\",\"mode\":\"dnsrr\",\"health\":\"udp:53\"}}\n"))
                 .contains("\"name\":\"db\"", "\"mode\":\"dnsrr\"", "\"intervalMillis\":5000");
-        assertThat(ask(ControlClient::services).services().getFirst().lines())
-                .contains(
-                        "  dnsrr, all ports, round-robin",
-                        "  health: udp:53 every 5000 ms, timeout 2000 ms, 3 retries");
+        assertThat(ask(client -> client.send(new ListServices())).services().getFirst())
+                .extracting("mode", "vips", "ports", "strategy", "health")
+                .containsExactly(
+                        "dnsrr",
+                        List.of(),
+                        List.of(),
+                        "round-robin",
+                        new ServicesReply.Health("udp:53", 5000, 2000, 3));
     }
 
     private static String error(String answer) throws IOException {
@@ -163,8 +171,9 @@ class ServiceRequestsTest extends NodeUnderControl {
         var network = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"));
         network.service(ServiceSpec.named("web").vip("10.0.0.80"));
         network.attach(EndpointSpec.named("web.1").service("web").inMemory());
-        String either = "either \"millis\", after which what is left is reset, or \"resume\":true";
-        String whole = ": allowed is a whole number of milliseconds";
+        String either =
+                "give either \"millis\", the time after which the remaining connections are reset, or \"resume\":true";
+        String whole = " for \"millis\": expected a 64-bit integer";
         var refusals = Map.of(
                 "",
                 either,
@@ -173,17 +182,17 @@ class ServiceRequestsTest extends NodeUnderControl {
                 ",\"millis\":1,\"resume\":true",
                 either,
                 ",\"milis\":5000",
-                "\"milis\": allowed here are ask, network, service, backend, millis, resume",
+                "unknown field \"milis\": expected one of ask, network, service, backend, millis, resume",
                 ",\"millis\":\"5m\"",
-                "\"millis\" \"5m\"" + whole,
+                "invalid value \"5m\"" + whole,
                 ",\"millis\":0.5",
-                "\"millis\" 0.5" + whole,
+                "invalid value 0.5" + whole,
                 ",\"millis\":99999999999999999999",
-                "\"millis\" 99999999999999999999" + whole,
+                "invalid value 99999999999999999999" + whole,
                 ",\"millis\":-1",
                 "drain of PT-0.001S: allowed are 0 s to PT24H",
                 ",\"resume\":1",
-                "\"resume\" 1: allowed are true and false");
+                "invalid value 1 for \"resume\": expected true or false");
         for (var refusal : refusals.entrySet()) {
             assertThat(error(ask(
                             "{\"ask\":\"drain\",\"service\":\"web\",\"backend\":\"web.1\"" + refusal.getKey() + "}\n")))
@@ -191,8 +200,8 @@ class ServiceRequestsTest extends NodeUnderControl {
                     .isEqualTo(refusal.getValue());
         }
         assertThat(error(ask("{\"ask\":\"drain\",\"service\":\"web\",\"millis\":1}\n")))
-                .isEqualTo("\"backend\" is missing: a text");
-        assertThat(ask(client -> client.inspectService(null, "web"))
+                .isEqualTo("missing field \"backend\": expected a string");
+        assertThat(ask(client -> client.send(new InspectService(null, "web")))
                         .services()
                         .getFirst()
                         .backends()

@@ -6,7 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.ReloadReply;
+import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
+import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
+import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
+import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
+import io.dunlin.daemon.api.request.NetworkRequests.ListNetworks;
+import io.dunlin.daemon.api.request.NetworkRequests.RemoveNetwork;
+import io.dunlin.daemon.api.request.NodeRequests.Reload;
+import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
+import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
+import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
+import io.dunlin.daemon.api.spec.EndpointJson;
+import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
@@ -54,7 +67,7 @@ class WantedRequestsTest extends NodeUnderControl {
                         .map(each -> new DesiredNetwork.Service(Origin.file("node.yaml:5: "), each))
                         .toList(),
                 List.of())));
-        return ask(client -> client.reload(false, () -> {}));
+        return ask(client -> client.sendAndWait(new Reload(false)));
     }
 
     private static EndpointSpec inMemory(String name) {
@@ -110,7 +123,7 @@ class WantedRequestsTest extends NodeUnderControl {
     void aCheckSaysWhatAReloadWouldDoAndDoesNothing() throws IOException {
         reload(BACKEND, List.of(inMemory("a")));
         file = file.networks(List.of());
-        assertThat(ask(client -> client.reload(true, () -> {})).lines())
+        assertThat(ask(client -> client.sendAndWait(new Reload(true))).lines())
                 .containsExactly("removed: network backend", "removed: endpoint backend/a");
         assertThat(attached()).hasSize(1);
     }
@@ -128,28 +141,31 @@ class WantedRequestsTest extends NodeUnderControl {
 
     @Test
     void commandsMakeAndRemoveNetworks() throws IOException {
-        assertThat(ask(client -> client.createNetwork(BACKEND.internal(), () -> {}))
-                        .lines())
-                .containsExactly(
-                        "NAME      VNI   SUBNETS       MTU    OPTIONS    ENDPOINTS   MADE BY",
-                        "backend   7     10.0.0.0/24   1450   internal   0           command");
+        assertThat(ask(client -> client.sendAndWait(new CreateNetwork(NetworkJson.of(BACKEND.internal()))))
+                        .networks())
+                .containsExactly(new NetworksReply.Network(
+                        "backend", 7, List.of("10.0.0.0/24"), 1450, false, true, 0, "command", null));
         refuses(
-                client -> client.createNetwork(BACKEND, () -> {}),
+                client -> client.sendAndWait(new CreateNetwork(NetworkJson.of(BACKEND))),
                 "network \"backend\" is there already (made by a command): give each its own name");
         refuses(
-                client -> client.removeNetwork("front"),
+                client -> client.send(new RemoveNetwork("front", false)),
                 "node \"n\" is not part of network \"front\": it is of [backend]");
-        assertThat(ask(client -> client.removeNetwork("backend")).networks()).hasSize(1);
-        assertThat(ask(ControlClient::networks).networks()).isEmpty();
+        assertThat(ask(client -> client.send(new RemoveNetwork("backend", false)))
+                        .networks())
+                .hasSize(1);
+        assertThat(ask(client -> client.send(new ListNetworks(null))).networks())
+                .isEmpty();
         assertThat(node.networks()).isEmpty();
     }
 
     @Test
     void anEndpointWhoseWorkloadIsNotThereWaitsForIt() throws IOException {
         refuses(
-                client -> client.attachEndpoint(null, EndpointSpec.named("db"), () -> {}),
-                "the node is part of no network: overlay-node network create makes one");
-        ask(client -> client.createNetwork(BACKEND, () -> {}));
+                client ->
+                        client.sendAndWait(new AttachEndpoint(null, EndpointJson.of(EndpointSpec.named("db"), false))),
+                "the node is not attached to any network: create one with overlay-node network create");
+        ask(client -> client.sendAndWait(new CreateNetwork(NetworkJson.of(BACKEND))));
         String namespace = directory.resolve("db").toString();
         EndpointSpec db = EndpointSpec.named("db")
                 .address("10.0.0.9")
@@ -158,35 +174,43 @@ class WantedRequestsTest extends NodeUnderControl {
         String reason = "namespace " + namespace + " does not exist: ip netns add db makes one";
         var waiting = new EndpointsReply.Endpoint(
                 "backend", "db", List.of("10.0.0.9"), "dunlin0", namespace, null, "web", "command", reason);
-        assertThat(ask(client -> client.attachEndpoint(null, db, () -> {})).endpoints())
+        assertThat(ask(client -> client.sendAndWait(new AttachEndpoint(null, EndpointJson.of(db, false))))
+                        .endpoints())
                 .containsExactly(waiting);
-        assertThat(ask(client -> client.endpoints("backend")).endpoints()).containsExactly(waiting);
-        assertThat(ask(client -> client.endpoints("front")).endpoints()).isEmpty();
+        assertThat(ask(client -> client.send(new ListEndpoints("backend"))).endpoints())
+                .containsExactly(waiting);
+        assertThat(ask(client -> client.send(new ListEndpoints("front"))).endpoints())
+                .isEmpty();
         refuses(
-                client -> client.removeNetwork("backend"),
+                client -> client.send(new RemoveNetwork("backend", false)),
                 "network \"backend\" has endpoints here: db (overlay-node endpoint detach takes them away)");
-        assertThat(ask(client -> client.detachEndpoint(null, "DB")).endpoints()).containsExactly(waiting);
-        assertThat(ask(client -> client.endpoints(null)).endpoints()).isEmpty();
+        assertThat(ask(client -> client.send(new DetachEndpoint(null, "DB"))).endpoints())
+                .containsExactly(waiting);
+        assertThat(ask(client -> client.send(new ListEndpoints(null))).endpoints())
+                .isEmpty();
     }
 
     @Test
     void anEndpointThatCanNeverBeIsRefusedAndNotWanted() throws IOException {
-        ask(client -> client.createNetwork(NetworkSpec.named("backend").vni(7), () -> {}));
+        ask(client -> client.sendAndWait(
+                new CreateNetwork(NetworkJson.of(NetworkSpec.named("backend").vni(7)))));
         refuses(
-                client -> client.attachEndpoint(null, EndpointSpec.named("db").address("203.0.113.9"), () -> {}),
+                client -> client.sendAndWait(new AttachEndpoint(
+                        null, EndpointJson.of(EndpointSpec.named("db").address("203.0.113.9"), false))),
                 "endpoint \"db\": address 203.0.113.9");
-        assertThat(ask(client -> client.endpoints(null)).endpoints()).isEmpty();
+        assertThat(ask(client -> client.send(new ListEndpoints(null))).endpoints())
+                .isEmpty();
     }
 
     @Test
     void aServiceOfACommandOutlivesAReloadThatChangesItsNetwork() throws IOException {
         reload(BACKEND, List.of());
-        ask(client -> client.createService(null, ServiceSpec.named("web"), () -> {}));
+        ask(client -> client.sendAndWait(CreateService.of(null, ServiceSpec.named("web"), List.of(), null)));
         assertThat(reload(BACKEND.internal(), List.of()).lines())
                 .containsExactly("changed: network backend", "changed: service backend/web");
-        assertThat(ask(ControlClient::services).services()).hasSize(1);
-        ask(client -> client.removeService(null, "web"));
-        assertThat(ask(ControlClient::services).services()).isEmpty();
+        assertThat(ask(client -> client.send(new ListServices())).services()).hasSize(1);
+        ask(client -> client.send(new RemoveService(null, "web")));
+        assertThat(ask(client -> client.send(new ListServices())).services()).isEmpty();
         assertThat(reload(BACKEND.internal(), List.of()).lines())
                 .containsExactly("no network, endpoint, remote or service differs");
     }

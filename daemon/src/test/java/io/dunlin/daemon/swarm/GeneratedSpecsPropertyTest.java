@@ -14,12 +14,13 @@ import io.dunlin.cluster.scheduler.TaskPlanner;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.daemon.api.ControlServer;
-import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.desired.PlanRules;
-import io.dunlin.daemon.handlers.PortsHere;
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.HealthCheck;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
@@ -38,11 +39,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -85,21 +88,9 @@ class GeneratedSpecsPropertyTest {
         swarm = new ManagedSwarm(manager.part, host, manager.node);
         swarm.createNetwork(SwarmNetworkSpec.named("backend").subnet("10.0.0.0/22"));
         swarm.createSecret("known", new byte[] {1});
-        List<Request> requests = Stream.of(
-                        new CreateNetworkRequest(swarm),
-                        new RemoveNetworkRequest(swarm),
-                        new ServicesRequest(ServicesRequest.ALL, swarm, new PortsHere(manager.node)),
-                        new CreateServiceRequest(swarm),
-                        new UpdateServiceRequest(swarm),
-                        new RemoveServiceRequest(swarm),
-                        new TasksRequest(swarm),
-                        new SecretsRequest(swarm),
-                        new CreateSecretRequest(swarm),
-                        new RemoveSecretRequest(swarm),
-                        new UpdateNodeRequest(swarm))
-                .<Request>map(SwarmAnswers::new)
-                .toList();
-        server = ControlServer.start(requests, directory.resolve("s"));
+        RouteTable routes =
+                NodeUnderControl.requests(manager.node, false, Optional.of(new SwarmControl(swarm, () -> true)));
+        server = ControlServer.start(routes, directory.resolve("s"));
     }
 
     @AfterEach
@@ -187,7 +178,14 @@ class GeneratedSpecsPropertyTest {
         ServicesReply listed = JSON.treeToValue(require("services", "", ""), ServicesReply.class);
         assertThat(listed.services()).map(ServicesReply.Service::name).containsExactlyInAnyOrderElementsOf(names);
         assertThat(listed.services())
-                .allSatisfy(service -> assertThat(service.lines()).isNotEmpty());
+                .map(ServicesReply.Service::health)
+                .filteredOn(Objects::nonNull)
+                .as("the command line parses each health check again to print it")
+                .allSatisfy(health -> assertThat(HealthCheck.parse(health.check())
+                                .interval(Duration.ofMillis(health.intervalMillis()))
+                                .timeout(Duration.ofMillis(health.timeoutMillis()))
+                                .retries(health.retries()))
+                        .isNotNull());
         for (SwarmService service : swarm.services()) {
             assertThat(service.error()).isEmpty();
             if (service.tasks().isPresent()) {

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.daemon.api.NodeUnderControl;
-import io.dunlin.daemon.api.Request;
+import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.NodesReply;
@@ -18,8 +17,22 @@ import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.SwarmReply;
 import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.daemon.api.reply.TrustReply;
-import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.api.request.EndpointRequests;
+import io.dunlin.daemon.api.request.MemberRequests;
+import io.dunlin.daemon.api.request.NetworkRequests;
+import io.dunlin.daemon.api.request.NodeRequests;
+import io.dunlin.daemon.api.request.Operation;
+import io.dunlin.daemon.api.request.RequestCodec;
+import io.dunlin.daemon.api.request.RequestSchema;
+import io.dunlin.daemon.api.request.SecretRequests;
+import io.dunlin.daemon.api.request.ServiceRequests;
+import io.dunlin.daemon.api.request.SwarmRequests;
+import io.dunlin.daemon.api.spec.EndpointJson;
+import io.dunlin.daemon.api.spec.NetworkJson;
+import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.swarm.overlay.ServiceJson;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
@@ -32,14 +45,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Compares {@code docs/openapi.yaml} with what a node answers. */
 class OpenApiTest extends NodeUnderControl {
-    private static final String ALLOWED = ": allowed here are ";
 
-    private final Map<String, Request> requests = new LinkedHashMap<>();
+    private final Map<String, Route> requests = new LinkedHashMap<>();
     private JsonNode api;
 
     @BeforeEach
@@ -59,11 +72,11 @@ class OpenApiTest extends NodeUnderControl {
                     public void restart(String why) {}
                 },
                 _ -> {});
-        NodeUnderControl.requests(node, true).forEach(each -> requests.put(each.name(), each));
-        SwarmRequests.of(host).forEach(each -> requests.put(each.name(), each));
+        NodeUnderControl.requests(node, true).all().forEach(each -> requests.put(each.name(), each));
+        Routes.forHost(host).all().forEach(each -> requests.put(each.name(), each));
     }
 
-    private Request request(String ask) {
+    private Route request(String ask) {
         return Objects.requireNonNull(requests.get(ask), ask);
     }
 
@@ -76,53 +89,60 @@ class OpenApiTest extends NodeUnderControl {
             assertThat(requests).containsKey(ask);
             assertThat(path.getValue().has("get"))
                     .as(ask)
-                    .isEqualTo(request(ask).isQuestion() && !ask.endsWith("-node"));
+                    .isEqualTo(request(ask).kind() == Operation.Kind.QUERY);
         });
         assertThat(said).isEqualTo(new TreeSet<>(requests.keySet()));
     }
 
-    /** Returns the fields that a request allows; empty if it does not check them. */
-    private static Optional<List<String>> allowed(Request request, JsonNode asked) throws IOException {
-        try {
-            var _ = request.answer(asked);
-            return Optional.empty();
-        } catch (BadInput e) {
-            String said = String.valueOf(e.getMessage());
-            return said.contains(ALLOWED)
-                    ? Optional.of(List.of(said.substring(said.indexOf(ALLOWED) + ALLOWED.length())
-                            .split(", ")))
-                    : Optional.empty();
-        }
+    /** Lists every request record. */
+    private static Stream<Class<?>> requestTypes() {
+        return Stream.of(
+                        NodeRequests.class,
+                        NetworkRequests.class,
+                        EndpointRequests.class,
+                        ServiceRequests.class,
+                        SecretRequests.class,
+                        MemberRequests.class,
+                        SwarmRequests.class)
+                .flatMap(holder -> Stream.of(holder.getClasses()));
     }
 
     @Test
-    void eachFieldIsThere() throws IOException {
-        for (Request each : List.of(
-                request("swarm-init"),
-                request("swarm-join"),
-                request("swarm-leave"),
-                request("swarm-token"),
-                request("swarm-ca"),
-                request("swarm-backup"),
-                request("swarm-restore"),
-                request("reload"),
-                request("drain"),
-                request("endpoints"))) {
-            List<String> known = allowed(
-                            each,
-                            JsonNodeFactory.instance
-                                    .objectNode()
-                                    .put("ask", each.name())
-                                    .put("nonsense", 1))
-                    .orElseThrow();
-            JsonNode path = api.path("paths").path("/" + each.name());
+    void eachRequestRecordHasARoute() {
+        assertThat(requestTypes().map(type -> RequestCodec.operation(type).name()))
+                .containsExactlyInAnyOrderElementsOf(requests.keySet());
+    }
+
+    @Test
+    void eachFieldIsThere() {
+        requestTypes().forEach(type -> {
+            String name = RequestCodec.operation(type).name();
+            JsonNode path = api.path("paths").path("/" + name);
             var said = new TreeSet<>(List.of("ask"));
             path.findPath("requestBody").findPath("properties").fieldNames().forEachRemaining(said::add);
             path.path("get")
                     .path("parameters")
                     .forEach(one -> said.add(one.path("name").asText()));
-            assertThat(said).as(each.name()).isEqualTo(new TreeSet<>(known));
-        }
+            assertThat(said).as(name).containsExactlyInAnyOrderElementsOf(RequestSchema.fieldNames(type));
+        });
+    }
+
+    @Test
+    void eachFieldOfANestedObjectIsThere() {
+        Map.of(
+                        "NewNetwork",
+                        NetworkJson.class,
+                        "NewEndpoint",
+                        EndpointJson.class,
+                        "NewService",
+                        ServiceJson.class,
+                        "TaskChange",
+                        TaskChange.class)
+                .forEach((name, type) -> assertThat(api.at("/components/schemas/" + name + "/properties")
+                                .fieldNames())
+                        .toIterable()
+                        .as(name)
+                        .containsExactlyInAnyOrderElementsOf(RequestSchema.fieldNames(type)));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.daemon.api.ControlDesk;
 import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.net.Socket;
@@ -20,7 +21,7 @@ class PageSiteTest extends NodeUnderControl {
 
     @BeforeEach
     void serve() throws IOException {
-        desk = new ControlDesk(directory.resolve("desk").resolve("n.sock"), List.of());
+        desk = new ControlDesk(directory.resolve("desk").resolve("n.sock"), RouteTable.of());
         desk.serve(requests(node, true));
         page = PageSite.serve(new HostPort("127.0.0.1", 0), desk);
     }

@@ -4,6 +4,7 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.daemon.api.HttpResponse;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
@@ -24,7 +25,7 @@ class WebServerTest {
         if (request.path().equals("/none")) {
             throw new BadInput("the node starts");
         }
-        return WebAnswer.ok(WebAnswer.TEXT, request.path());
+        return HttpResponse.ok("text/plain; charset=utf-8", request.path());
     };
 
     private WebServer server;

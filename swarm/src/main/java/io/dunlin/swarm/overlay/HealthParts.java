@@ -6,11 +6,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a service's backends are asked, as people give it: in parts, on the command line, in a node's file or on the control socket. What is
- * null was not given.
+ * The separate settings of a health check, as given on the command line, in the configuration file or in a control request.
  *
- * @param check tcp:PORT or udp:PORT; null: none
- * @param interval of the check; null: what is usual, as with the following two
+ * @param check {@code tcp:PORT} or {@code udp:PORT}, or null for no health check
+ * @param interval the time between two probes, or null for the default
+ * @param timeout the time to wait for a response, or null for the default
+ * @param retries the number of consecutive failures that make a backend unhealthy, or null for the default
  */
 public record HealthParts(
         @Nullable String check,
@@ -18,15 +19,15 @@ public record HealthParts(
         @Nullable Duration timeout,
         @Nullable Integer retries) {
     /**
-     * The service with this check, if there is one.
+     * Returns the service with this health check, or unchanged if there is none.
      *
-     * @throws IllegalArgumentException naming what was given and what is allowed
+     * @throws IllegalArgumentException if a setting is invalid, or is given without a check
      */
     public ServiceSpec of(ServiceSpec service) {
         if (check == null) {
             if (interval != null || timeout != null || retries != null) {
                 throw new IllegalArgumentException(
-                        "a health check's interval, timeout or retries without the check: add the check, tcp:PORT or udp:PORT");
+                        "a health check interval, timeout or retry count needs a health check: add tcp:PORT or udp:PORT");
             }
             return service;
         }

@@ -73,32 +73,5 @@ public record EndpointsReply(List<Endpoint> endpoints) {
                     madeBy,
                     waitsFor);
         }
-
-        private String place() {
-            if (device.isEmpty()) {
-                return "in memory";
-            }
-            if (namespace != null) {
-                return namespace;
-            }
-            return pid == null ? "the node's own" : "of process " + pid;
-        }
-    }
-
-    /** For people, a heading first. */
-    public List<String> lines() {
-        var columns = new Columns("NETWORK", "NAME", "ADDRESSES", "DEVICE", "NAMESPACE", "SERVICE", "MADE BY", "STATE");
-        for (Endpoint endpoint : endpoints) {
-            columns.row(
-                    endpoint.network(),
-                    endpoint.name(),
-                    String.join(",", endpoint.addresses()),
-                    endpoint.device(),
-                    endpoint.place(),
-                    endpoint.service() == null ? "" : endpoint.service(),
-                    endpoint.madeBy(),
-                    endpoint.waitsFor() == null ? "attached" : "waits: " + endpoint.waitsFor());
-        }
-        return columns.lines();
     }
 }

@@ -20,9 +20,10 @@ public record KeysReply(long epoch, String due, List<String> waitingFor, int pee
         return new KeysReply(status.epoch(), status.due().toString(), status.waitingFor(), status.peers());
     }
 
-    /** For people. */
-    public String text() {
-        return (epoch == 0 ? "none yet" : "epoch " + epoch + ", next due " + due) + ", nodes to send to " + peers
-                + (waitingFor.isEmpty() ? "" : ", waiting for " + String.join(", ", waitingFor));
+    /** The node's security associations with their keys, as lines of Wireshark's ESP SA table. */
+    public record Revealed(List<String> lines) {
+        public Revealed {
+            lines = List.copyOf(lines);
+        }
     }
 }

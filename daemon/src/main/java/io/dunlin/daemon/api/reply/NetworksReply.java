@@ -4,8 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
+import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.vxlan.wire.Cidr;
-import java.util.ArrayList;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -46,15 +47,23 @@ public record NetworksReply(List<Network> networks) {
                     || swarm != null && swarm.id().equals(nameOrId);
         }
 
-        /** Lists the endpoints that have addresses in it, for people; empty where only managers know them. */
-        public List<String> attachedLines() {
-            if (swarm == null || swarm.attached().isEmpty()) {
-                return List.of();
-            }
-            var columns = new Columns("ENDPOINT", "NODE", "ADDRESSES");
-            swarm.attached()
-                    .forEach(each -> columns.row(each.endpoint(), each.node(), String.join(",", each.addresses())));
-            return columns.lines("  ");
+        public static Network of(SwarmNetwork network) {
+            List<Attached> attached = network.attached().stream()
+                    .map(each -> new Attached(
+                            each.node(),
+                            each.endpoint(),
+                            each.addresses().stream().map(IpAddress::toString).toList()))
+                    .toList();
+            return new Network(
+                    network.name(),
+                    network.vni(),
+                    network.subnets().stream().map(Cidr::toString).toList(),
+                    network.underlayMtu(),
+                    network.isEncrypted(),
+                    network.isInternal(),
+                    attached.size(),
+                    "swarm",
+                    new OfSwarm(network.id(), network.isAttachable(), network.isIngress(), network.labels(), attached));
         }
 
         public static Network of(OverlayNetwork network, DesiredNetwork wanted) {
@@ -86,39 +95,5 @@ public record NetworksReply(List<Network> networks) {
         public Attached {
             addresses = List.copyOf(addresses);
         }
-    }
-
-    /** For people, a heading first. */
-    public List<String> lines() {
-        var columns = new Columns("NAME", "VNI", "SUBNETS", "MTU", "OPTIONS", "ENDPOINTS", "MADE BY");
-        for (Network network : networks) {
-            columns.row(
-                    network.name(),
-                    String.valueOf(network.vni()),
-                    String.join(",", network.subnets()),
-                    network.mtu() == 0 ? "" : String.valueOf(network.mtu()),
-                    options(network),
-                    String.valueOf(network.endpoints()),
-                    network.madeBy());
-        }
-        return columns.lines();
-    }
-
-    private static String options(Network network) {
-        var options = new ArrayList<String>();
-        if (network.encrypted()) {
-            options.add("encrypted");
-        }
-        if (network.internal()) {
-            options.add("internal");
-        }
-        OfSwarm swarm = network.swarm();
-        if (swarm != null && swarm.attachable()) {
-            options.add("attachable");
-        }
-        if (swarm != null && swarm.ingress()) {
-            options.add("ingress");
-        }
-        return String.join(",", options);
     }
 }

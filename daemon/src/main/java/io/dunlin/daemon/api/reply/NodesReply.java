@@ -26,15 +26,6 @@ public record NodesReply(
         this(nodes, null);
     }
 
-    /** Returns one line for each problem. */
-    public List<String> warnings() {
-        return problems == null
-                ? List.of()
-                : problems.stream()
-                        .map(each -> "warning: " + each.subject() + ": " + each.detail())
-                        .toList();
-    }
-
     /**
      * A node.
      *
@@ -75,35 +66,9 @@ public record NodesReply(
                     member.labels(),
                     member.since().toString());
         }
-
-        /** Describes the node in full, for people. */
-        public List<String> lines() {
-            return List.of(
-                    "node " + name + " (" + id + ")" + (isSelf ? ", the one that was asked" : ""),
-                    "  " + status + ", " + availability + ", " + role
-                            + (managerStatus.isEmpty() ? "" : " (" + managerStatus + ", " + address + ")"),
-                    "  since " + since,
-                    "  labels: " + (labels.isEmpty() ? "none" : labels));
-        }
     }
 
     public static NodesReply of(SwarmMember member) {
         return new NodesReply(List.of(Node.of(member)));
-    }
-
-    /** Lists the nodes for people, in Docker's columns. */
-    public List<String> lines() {
-        var columns = new Columns("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS");
-        nodes.forEach(node -> columns.row(
-                node.id() + (node.isSelf() ? " *" : ""),
-                node.name(),
-                capital(node.status()),
-                capital(node.availability()),
-                capital(node.managerStatus())));
-        return columns.lines("");
-    }
-
-    private static String capital(String word) {
-        return word.isEmpty() ? word : Character.toUpperCase(word.charAt(0)) + word.substring(1);
     }
 }

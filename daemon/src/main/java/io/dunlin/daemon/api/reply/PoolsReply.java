@@ -2,7 +2,6 @@ package io.dunlin.daemon.api.reply;
 
 import io.dunlin.ipam.Usage;
 import io.dunlin.node.PoolsStatus;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -26,10 +25,6 @@ public record PoolsReply(List<Figures> pools, List<Network> networks) {
                     Long.toUnsignedString(usage.granted()),
                     Long.toUnsignedString(usage.inQuarantine()),
                     Long.toUnsignedString(usage.longestFreeRun()));
-        }
-
-        String text() {
-            return pool + ": " + granted + " of " + size + " granted, " + quarantined + " in quarantine";
         }
     }
 
@@ -67,16 +62,6 @@ public record PoolsReply(List<Figures> pools, List<Network> networks) {
                         .toList());
     }
 
-    /** For people. */
-    public List<String> lines() {
-        var lines = new ArrayList<String>();
-        pools.forEach(pool -> lines.add(pool.text()));
-        for (Network network : networks) {
-            lines.add("network " + network.name() + ": VNI " + network.vni() + ", " + network.subnets() + ", owner "
-                    + network.owner() + (network.encrypted() ? ", encrypted" : "")
-                    + (network.internal() ? ", internal" : ""));
-            network.usage().forEach(subnet -> lines.add("  " + subnet.text()));
-        }
-        return lines;
-    }
+    /** The number of endpoints whose addresses were reclaimed. */
+    public record Reclaimed(int endpoints) {}
 }

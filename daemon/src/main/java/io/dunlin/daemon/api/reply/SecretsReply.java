@@ -21,11 +21,4 @@ public record SecretsReply(List<Secret> secrets) {
                         each.created().truncatedTo(ChronoUnit.SECONDS).toString()))
                 .toList());
     }
-
-    /** Returns a table for people. */
-    public List<String> lines() {
-        var columns = new Columns("ID", "NAME", "CREATED");
-        secrets.forEach(secret -> columns.row(secret.id(), secret.name(), secret.created()));
-        return columns.lines();
-    }
 }

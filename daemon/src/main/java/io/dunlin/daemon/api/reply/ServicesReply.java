@@ -7,9 +7,11 @@ import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceStatus;
+import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.SwarmService;
+import io.dunlin.swarm.TaskSecret;
+import io.dunlin.swarm.TaskSpec;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -62,42 +64,23 @@ public record ServicesReply(List<Service> services) {
             backends = List.copyOf(backends);
         }
 
-        /** Describes a service that the swarm does not run. */
-        public Service(
-                String network,
-                String name,
-                String mode,
-                List<String> vips,
-                List<String> ports,
-                String strategy,
-                boolean prefersLocal,
-                @Nullable Health health,
-                String maker,
-                List<String> nodes,
-                List<Backend> backends,
-                @Nullable PublishedPorts endpoint) {
-            this(
-                    network,
-                    name,
-                    mode,
-                    vips,
-                    ports,
-                    strategy,
-                    prefersLocal,
-                    health,
-                    maker,
-                    nodes,
-                    backends,
-                    endpoint,
-                    null);
+        /** Describes a service that runs no tasks. */
+        public static Service of(String network, ServiceStatus status, List<PublishedPort> published) {
+            return of(network, status, published, null);
         }
 
-        /**
-         * Describes a service.
-         *
-         * @param published ports of hosts that lead to it
-         */
-        public static Service of(String network, ServiceStatus status, List<PublishedPort> published) {
+        /** Describes a service of a swarm. */
+        public static Service of(SwarmService service, List<PublishedPort> published) {
+            var status = new ServiceStatus(service.spec(), SWARM, service.nodes(), service.backends());
+            return of(
+                    service.network(),
+                    status,
+                    published,
+                    service.tasks().map(spec -> Tasks.of(service, spec)).orElse(null));
+        }
+
+        private static Service of(
+                String network, ServiceStatus status, List<PublishedPort> published, @Nullable Tasks tasks) {
             var spec = status.spec();
             HealthCheck health = spec.health();
             return new Service(
@@ -112,63 +95,8 @@ public record ServicesReply(List<Service> services) {
                     status.maker(),
                     status.nodes(),
                     status.backends().stream().map(Backend::of).toList(),
-                    PublishedPorts.of(published));
-        }
-
-        /** The same with what the swarm runs for it. */
-        public Service tasks(Tasks others) {
-            return new Service(
-                    network,
-                    name,
-                    mode,
-                    vips,
-                    ports,
-                    strategy,
-                    prefersLocal,
-                    health,
-                    maker,
-                    nodes,
-                    backends,
-                    endpoint,
-                    others);
-        }
-
-        /** One line for people. */
-        public String text() {
-            long healthy = backends.stream()
-                    .filter(backend -> backend.state().equals("healthy"))
-                    .count();
-            return network + "/" + name + ": " + (vips.isEmpty() ? mode : String.join(", ", vips)) + ", "
-                    + (ports.isEmpty() ? "all ports" : String.join(", ", ports))
-                    + (endpoint == null || endpoint.ports().isEmpty() ? "" : ", published " + endpoint.text()) + ", "
-                    + (tasks == null ? "" : tasks.count() + " tasks, ")
-                    + healthy + " of "
-                    + backends.size() + " backends healthy";
-        }
-
-        /** Everything, for people. */
-        public List<String> lines() {
-            var lines = new ArrayList<String>();
-            lines.add("service " + name + " of network " + network + ", made by " + maker
-                    + (!nodes.isEmpty()
-                            ? ", told by " + String.join(", ", nodes)
-                            : maker.equals(SWARM) ? "" : ", whose node is gone"));
-            lines.add("  " + (vips.isEmpty() ? mode : "VIP " + String.join(", ", vips)) + ", "
-                    + (ports.isEmpty() ? "all ports" : "ports " + String.join(", ", ports)) + ", " + strategy
-                    + (prefersLocal ? ", prefers local" : ""));
-            if (health != null) {
-                lines.add("  health: " + health.text());
-            }
-            if (endpoint != null && !endpoint.ports().isEmpty()) {
-                lines.add("  published: " + endpoint.text());
-            }
-            if (tasks != null) {
-                lines.add("  tasks: " + tasks.count() + " of " + tasks.kind() + " " + String.join(" ", tasks.runs())
-                        + (tasks.waitsFor().isEmpty() ? "" : "; " + tasks.waitsFor()));
-                tasks.secrets().forEach(secret -> lines.add("  secret: " + secret));
-            }
-            backends.forEach(backend -> lines.add("  " + backend.text()));
-            return lines;
+                    PublishedPorts.of(published),
+                    tasks);
         }
     }
 
@@ -198,8 +126,16 @@ public record ServicesReply(List<Service> services) {
             secrets = List.copyOf(secrets);
         }
 
-        String count() {
-            return running + "/" + (replicas == null ? "every node" : replicas);
+        static Tasks of(SwarmService service, TaskSpec spec) {
+            Replicas replicas = service.replicas();
+            return new Tasks(
+                    spec.kind(),
+                    spec.command(),
+                    service.running(),
+                    replicas.isOnEveryNode() ? null : replicas.count(),
+                    replicas.constraints(),
+                    service.waitsFor(),
+                    spec.secrets().stream().map(TaskSecret::toString).toList());
         }
     }
 
@@ -208,14 +144,6 @@ public record ServicesReply(List<Service> services) {
         static Health of(HealthCheck check) {
             return new Health(
                     check.text(), check.interval().toMillis(), check.timeout().toMillis(), check.retries());
-        }
-
-        String text() {
-            return HealthCheck.parse(check)
-                    .interval(Duration.ofMillis(intervalMillis))
-                    .timeout(Duration.ofMillis(timeoutMillis))
-                    .retries(retries)
-                    .toString();
         }
     }
 
@@ -238,11 +166,6 @@ public record ServicesReply(List<Service> services) {
                     status.weight(),
                     status.state().name().toLowerCase(Locale.ROOT),
                     status.flows());
-        }
-
-        String text() {
-            return name + " on " + node + ": " + String.join(", ", addresses) + ", weight " + weight + ", " + state
-                    + ", flows from here " + flows;
         }
     }
 }

@@ -141,7 +141,7 @@ public record StatusReply(
 
     /** Something that is wanted and not up. */
     public record Waiting(String what, String why) {
-        public Problem problem() {
+        Problem problem() {
             return new Problem(Problem.WAITING, what, why);
         }
     }

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.api.reply;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -31,38 +30,4 @@ public record TasksReply(List<Task> tasks, String waitsFor) {
             String state,
             long sinceMillis,
             String why) {}
-
-    /**
-     * A line for each, with a head.
-     *
-     * @param nowMillis the time, in milliseconds since 1970
-     */
-    public List<String> lines(long nowMillis) {
-        var columns = new Columns("ID", "NAME", "RUNS", "NODE", "STATE", "WHY");
-        for (Task task : tasks) {
-            columns.row(
-                    task.id(),
-                    task.name(),
-                    task.runs(),
-                    task.node(),
-                    task.state() + " " + ago(nowMillis - task.sinceMillis()),
-                    task.why());
-        }
-        var lines = new ArrayList<>(columns.lines());
-        if (!waitsFor.isEmpty()) {
-            lines.add(waitsFor);
-        }
-        return lines;
-    }
-
-    private static String ago(long millis) {
-        long seconds = Math.max(0, millis / 1000);
-        if (seconds < 60) {
-            return seconds + " s ago";
-        }
-        long minutes = seconds / 60;
-        return minutes < 120
-                ? minutes + " min ago"
-                : minutes < 48 * 60 ? minutes / 60 + " h ago" : minutes / 1440 + " days ago";
-    }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
+import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
 import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -13,6 +15,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -38,7 +41,8 @@ class ControlClientTest {
             var answer = new CompletableFuture<ServicesReply>();
             Thread.ofVirtual().start(() -> {
                 try {
-                    answer.complete(creating.createService(null, ServiceSpec.named("web"), isWaited::countDown));
+                    answer.complete(creating.sendAndWait(
+                            CreateService.of(null, ServiceSpec.named("web"), List.of(), null), isWaited::countDown));
                 } catch (IOException | RuntimeException e) {
                     answer.completeExceptionally(e);
                 }
@@ -47,7 +51,7 @@ class ControlClientTest {
             try (var node = listener.accept();
                     var asking = ControlClient.connect(path, AT_ONCE, SHORT)) {
                 // Any other question is given up; one that began later, so the first has waited for longer than that.
-                assertThatThrownBy(asking::services)
+                assertThatThrownBy(() -> asking.send(new ListServices()))
                         .isInstanceOf(IOException.class)
                         .hasMessageStartingWith("the node did not answer within");
                 assertThat(answer).isNotDone();

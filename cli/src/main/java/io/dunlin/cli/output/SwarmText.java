@@ -1,0 +1,56 @@
+package io.dunlin.cli.output;
+
+import io.dunlin.daemon.api.reply.NodesReply;
+import io.dunlin.daemon.api.reply.SecretsReply;
+import io.dunlin.node.Problem;
+import java.util.List;
+import java.util.Objects;
+
+/** Formats the nodes and secrets of a swarm. */
+public final class SwarmText {
+    private SwarmText() {}
+
+    /** Returns the nodes in the columns of {@code docker node ls}. */
+    public static List<String> nodes(NodesReply reply) {
+        var table = new Table("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS");
+        for (NodesReply.Node node : reply.nodes()) {
+            table.row(
+                    node.id() + (node.isSelf() ? " *" : ""),
+                    node.name(),
+                    capitalize(node.status()),
+                    capitalize(node.availability()),
+                    capitalize(node.managerStatus()));
+        }
+        return table.lines("");
+    }
+
+    private static String capitalize(String word) {
+        return word.isEmpty() ? word : Character.toUpperCase(word.charAt(0)) + word.substring(1);
+    }
+
+    /** Returns one line for each problem in the manager's health report. */
+    public static List<String> warnings(NodesReply reply) {
+        List<Problem> problems = Objects.requireNonNullElse(reply.problems(), List.of());
+        return problems.stream()
+                .map(each -> "warning: " + each.subject() + ": " + each.detail())
+                .toList();
+    }
+
+    /** Returns the lines that {@code node inspect} prints. */
+    public static List<String> details(NodesReply.Node node) {
+        return List.of(
+                "node " + node.name() + " (" + node.id() + ")" + (node.isSelf() ? ", this node" : ""),
+                "  " + node.status() + ", " + node.availability() + ", " + node.role()
+                        + (node.managerStatus().isEmpty()
+                                ? ""
+                                : " (" + node.managerStatus() + ", " + node.address() + ")"),
+                "  since " + node.since(),
+                "  labels: " + (node.labels().isEmpty() ? "none" : node.labels()));
+    }
+
+    public static List<String> secrets(SecretsReply reply) {
+        var table = new Table("ID", "NAME", "CREATED");
+        reply.secrets().forEach(secret -> table.row(secret.id(), secret.name(), secret.created()));
+        return table.lines("");
+    }
+}

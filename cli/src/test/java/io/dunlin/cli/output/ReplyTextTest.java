@@ -1,0 +1,93 @@
+package io.dunlin.cli.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.daemon.api.reply.NetworksReply;
+import io.dunlin.daemon.api.reply.PoolsReply;
+import io.dunlin.daemon.api.reply.PublishedPorts;
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.reply.TasksReply;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReplyTextTest {
+    private static ServicesReply.Service service(
+            String mode, List<String> vips, List<String> ports, List<PublishedPorts.Port> published) {
+        return new ServicesReply.Service(
+                "backend",
+                "web",
+                mode,
+                vips,
+                ports,
+                "least-flows",
+                true,
+                new ServicesReply.Health("tcp:8080", 500, 500, 3),
+                "n",
+                List.of("n"),
+                List.of(new ServicesReply.Backend("web.1", "n", List.of("10.0.0.2"), 2, "healthy", 0)),
+                new PublishedPorts(published),
+                null);
+    }
+
+    @Test
+    void aServiceHasASummaryAndDetails() {
+        var service = service("vip", List.of("10.0.0.4"), List.of("80:8080/tcp", "53/udp"), List.of());
+        assertThat(ServiceText.summary(service))
+                .isEqualTo("backend/web: 10.0.0.4, 80:8080/tcp, 53/udp, 1 of 1 backends healthy");
+        assertThat(ServiceText.details(service))
+                .containsExactly(
+                        "service web of network backend, created by n, announced by n",
+                        "  VIP 10.0.0.4, ports 80:8080/tcp, 53/udp, least-flows, prefers local",
+                        "  health: tcp:8080 every 500 ms, timeout 500 ms, 3 retries",
+                        "  web.1 on n: 10.0.0.2, weight 2, healthy, flows from here 0");
+    }
+
+    @Test
+    void aServiceWithoutAVirtualIpShowsItsMode() {
+        assertThat(ServiceText.details(service("dnsrr", List.of(), List.of(), List.of())))
+                .contains("  dnsrr, all ports, least-flows, prefers local");
+    }
+
+    @Test
+    void publishedPortsAreShownWithTheirOptions() {
+        var port = new PublishedPorts.Port("tcp", 80, 8080, "ingress", "192.0.2.1", "v1", false, List.of());
+        var service = service("vip", List.of("10.0.0.4"), List.of(), List.of(port));
+        assertThat(ServiceText.summary(service)).contains(", published 192.0.2.1:8080->80/tcp proxy=v1, ");
+        assertThat(ServiceText.details(service)).contains("  published: 192.0.2.1:8080->80/tcp proxy=v1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-5, 0 s", "59, 59 s", "60, 1 min", "7199, 119 min", "7200, 2 h", "172799, 47 h", "172800, 2 days"})
+    void aTasksAgeIsRoundedDownToOneUnit(long seconds, String age) {
+        var task = new TasksReply.Task("id", "web.1", "web", "n", "nginx", "running", 0, "");
+        assertThat(ServiceText.tasks(new TasksReply(List.of(task), ""), seconds * 1000)
+                        .getLast())
+                .contains(" running " + age + " ago ");
+    }
+
+    @Test
+    void networksFormATable() {
+        var network =
+                new NetworksReply.Network("backend", 7, List.of("10.0.0.0/24"), 1450, false, true, 0, "command", null);
+        assertThat(NetworkText.table(new NetworksReply(List.of(network))))
+                .containsExactly(
+                        "NAME      VNI   SUBNETS       MTU    OPTIONS    ENDPOINTS   MADE BY",
+                        "backend   7     10.0.0.0/24   1450   internal   0           command");
+    }
+
+    @Test
+    void poolsAreFollowedByNetworksAndTheirSubnets() {
+        var subnet = new PoolsReply.Figures("10.0.0.0/24", "253", "1", "0", "252");
+        var pools = new PoolsReply(
+                List.of(new PoolsReply.Figures("VNIs 4096 to 16777215", "16773120", "0", "0", "16773120")),
+                List.of(new PoolsReply.Network(
+                        "backend", 7, List.of("10.0.0.0/24"), false, false, "n", List.of(subnet))));
+        assertThat(NetworkText.pools(pools))
+                .containsExactly(
+                        "VNIs 4096 to 16777215: 0 of 16773120 granted, 0 in quarantine",
+                        "network backend: VNI 7, [10.0.0.0/24], owner n",
+                        "  10.0.0.0/24: 1 of 253 granted, 0 in quarantine");
+    }
+}

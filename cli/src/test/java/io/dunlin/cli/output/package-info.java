@@ -1,0 +1,5 @@
+/** Tests of the text that commands print. */
+@NullMarked
+package io.dunlin.cli.output;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,98 @@
+package io.dunlin.daemon.api;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.local.LineChannel;
+import io.dunlin.node.local.LineTooLongException;
+import io.dunlin.node.local.LocalServer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.util.Optional;
+
+/** The server's end of one control connection: reads the request and writes the replies, each within the server's timeout. */
+final class ClientConnection implements Response.Client {
+    private static final String TOO_LARGE = "the request is too large: the maximum is "
+            + ControlServer.MAX_REQUEST_BYTES + " bytes. Pass large settings to tasks in files or secrets";
+
+    private final LocalServer server;
+    private final SocketChannel channel;
+    private final LineChannel lines;
+    private Framing framing = Framing.LINES;
+    private boolean isHeadSent;
+
+    ClientConnection(LocalServer server, SocketChannel channel, LineChannel lines) {
+        this.server = server;
+        this.channel = channel;
+        this.lines = lines;
+    }
+
+    /** Returns the request, or empty if the client sent none or the request was rejected for its size. */
+    Optional<JsonNode> read() throws IOException {
+        try {
+            Optional<String> first = server.within(channel, lines::read);
+            if (first.isEmpty()) {
+                return Optional.empty();
+            }
+            framing = Framing.of(first.get());
+            return Optional.of(server.within(channel, () -> framing.request(first.get(), lines)));
+        } catch (JacksonException e) {
+            throw new BadInput("not JSON: " + describe(e), e);
+        } catch (LineTooLongException e) {
+            sendError(HttpStatus.BAD_REQUEST, TOO_LARGE);
+            channel.shutdownOutput();
+            return server.within(channel, () -> {
+                lines.drain();
+                return Optional.empty();
+            });
+        }
+    }
+
+    /** Avoids the parser's own message, which quotes the offending text. That text may be a password. */
+    private static String describe(JacksonException failure) {
+        String message = String.valueOf(failure.getOriginalMessage());
+        JsonLocation at = failure.getLocation();
+        return at == null || message.startsWith("Duplicate field")
+                ? message
+                : "syntax error near line " + at.getLineNr() + ", column " + at.getColumnNr();
+    }
+
+    /** Returns whether the request was sent in a way that permits only queries. */
+    boolean isReadOnly() {
+        return framing.isReadOnly();
+    }
+
+    @Override
+    public void send(Object value) throws IOException {
+        write(HttpStatus.OK, framing.line(value));
+    }
+
+    /** Sends an error line. The status is dropped if part of the response has been sent already. */
+    void sendError(HttpStatus status, String message) throws IOException {
+        write(
+                status,
+                JsonNodeFactory.instance.objectNode().put("error", message).toString());
+    }
+
+    private void write(HttpStatus status, String line) throws IOException {
+        String text = isHeadSent ? line : framing.head(status) + line;
+        isHeadSent = true;
+        server.within(channel, () -> {
+            lines.write(text);
+            return true;
+        });
+    }
+
+    @Override
+    public void awaitDisconnect() {
+        try {
+            // A client sends nothing after its request, so any result of the read means that it is done.
+            channel.read(ByteBuffer.allocate(1));
+        } catch (IOException e) {
+            // A failed read is a disconnect too.
+        }
+    }
+}

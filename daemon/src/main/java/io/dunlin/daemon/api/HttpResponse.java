@@ -1,0 +1,63 @@
+package io.dunlin.daemon.api;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * An HTTP/1.1 response (RFC 9112) of the control socket, the metrics port or the web page. The connection is closed after every response.
+ *
+ * @param headers the headers in addition to those that every response has
+ */
+public record HttpResponse(HttpStatus status, String contentType, Map<String, String> headers, String body) {
+    public static final String JSON = "application/json";
+    private static final String TEXT = "text/plain; charset=utf-8";
+
+    public static HttpResponse ok(String contentType, String body) {
+        return new HttpResponse(HttpStatus.OK, contentType, Map.of(), body);
+    }
+
+    /** Returns a response whose body is one line of plain text. */
+    public static HttpResponse error(HttpStatus status, String message) {
+        return new HttpResponse(status, TEXT, Map.of(), message + "\n");
+    }
+
+    /** Returns a copy with additional headers. */
+    public HttpResponse with(Map<String, String> more) {
+        var all = new LinkedHashMap<>(headers);
+        all.putAll(more);
+        return new HttpResponse(status, contentType, all, body);
+    }
+
+    /**
+     * Writes the response with a {@code Content-Length}, and shuts down the output of the connection.
+     *
+     * @param withBody false in response to a HEAD request
+     */
+    public void writeTo(SocketChannel connection, boolean withBody) throws IOException {
+        byte[] content = body.getBytes(StandardCharsets.UTF_8);
+        var all = new LinkedHashMap<>(Map.of("Content-Length", Integer.toString(content.length)));
+        all.putAll(headers);
+        var head = ByteBuffer.wrap(head(status, contentType, all).getBytes(StandardCharsets.ISO_8859_1));
+        var rest = ByteBuffer.wrap(content, 0, withBody ? content.length : 0);
+        while (head.hasRemaining() || rest.hasRemaining()) {
+            connection.write(new ByteBuffer[] {head, rest});
+        }
+        connection.shutdownOutput();
+    }
+
+    /** Returns the status line and the headers. Without a {@code Content-Length} among them, the body ends when the connection closes. */
+    static String head(HttpStatus status, String contentType, Map<String, String> headers) {
+        var head = new StringBuilder(status.line())
+                .append("\r\nContent-Type: ")
+                .append(contentType)
+                .append("\r\n");
+        headers.forEach(
+                (name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
+        return head.append("X-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n")
+                .toString();
+    }
+}

@@ -1,0 +1,36 @@
+package io.dunlin.daemon.api;
+
+import java.io.IOException;
+
+/** The response to a control request: one JSON value, or a stream of them. */
+public interface Response {
+    /**
+     * Sends the whole response.
+     *
+     * @throws IOException if the client has disconnected or reads too slowly
+     */
+    void sendTo(Client client) throws IOException;
+
+    /** Returns a response that consists of one value. */
+    static Response of(Object value) {
+        return client -> client.send(value);
+    }
+
+    /** The receiver of a response. */
+    interface Client {
+        /** Sends a value as one line of JSON. */
+        void send(Object value) throws IOException;
+
+        /** Blocks until the client closes its end of the connection. */
+        void awaitDisconnect();
+
+        /** Starts a thread that interrupts the current one when the client disconnects. The caller stops that thread by interrupting it. */
+        default Thread interruptOnDisconnect() {
+            Thread caller = Thread.currentThread();
+            return Thread.ofVirtual().start(() -> {
+                awaitDisconnect();
+                caller.interrupt();
+            });
+        }
+    }
+}

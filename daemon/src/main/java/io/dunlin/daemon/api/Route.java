@@ -1,0 +1,57 @@
+package io.dunlin.daemon.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.daemon.api.request.Operation;
+import io.dunlin.daemon.api.request.Request;
+import io.dunlin.daemon.api.request.RequestCodec;
+import io.dunlin.daemon.errors.BadInput;
+import java.io.IOException;
+
+/**
+ * Connects the name of a request to the code that executes it.
+ *
+ * @param name the value of the request's {@code "ask"} field
+ * @param handler executes the request, which it receives as unchecked JSON
+ */
+public record Route(String name, Operation.Kind kind, Handler<JsonNode, Response> handler) {
+    /**
+     * Executes requests of one type. It may be called by several threads at once.
+     *
+     * @param <Q> the type of the request
+     * @param <R> the type of the result
+     */
+    public interface Handler<Q, R> {
+        /**
+         * Executes a request. The client receives the message of either exception.
+         *
+         * @throws BadInput if the request is rejected
+         * @throws IOException if the request is valid but fails
+         */
+        R handle(Q request) throws IOException;
+    }
+
+    /** Returns the route of a request that has a single reply. */
+    public static <R, Q extends Request<R>> Route of(Class<Q> type, Handler<Q, R> handler) {
+        return streaming(type, request -> Response.of(handler.handle(request)));
+    }
+
+    /** Returns the route of a request whose handler sends the replies itself. */
+    public static <Q extends Request<?>> Route streaming(Class<Q> type, Handler<Q, Response> handler) {
+        Operation operation = RequestCodec.operation(type);
+        return new Route(operation.name(), operation.kind(), json -> handler.handle(RequestCodec.decode(json, type)));
+    }
+
+    /**
+     * Returns a route that treats {@link IllegalStateException} as a rejection rather than as an internal error. The library throws it for a conflict
+     * with the current state, such as a name that is taken.
+     */
+    public Route rejectingConflicts() {
+        return new Route(name, kind, json -> {
+            try {
+                return handler.handle(json);
+            } catch (IllegalStateException e) {
+                throw new BadInput(e);
+            }
+        });
+    }
+}

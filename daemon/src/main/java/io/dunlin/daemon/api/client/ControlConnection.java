@@ -1,0 +1,96 @@
+package io.dunlin.daemon.api.client;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.local.LineChannel;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.SocketChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The client's end of one control connection, which carries one request and its replies as lines of JSON. */
+final class ControlConnection implements AutoCloseable {
+    /** Large enough for the status of a node with many networks. */
+    private static final int MAX_REPLY_BYTES = 8 << 20;
+
+    private final LineChannel lines;
+
+    private ControlConnection(SocketChannel channel) {
+        this.lines = new LineChannel(channel, MAX_REPLY_BYTES);
+    }
+
+    /**
+     * Connects to a control socket.
+     *
+     * @throws BadInput if no node listens there, or the socket belongs to another user
+     */
+    static ControlConnection open(Path path) throws IOException {
+        if (Files.notExists(path)) {
+            throw new BadInput("no node is running: there is no control socket " + path
+                    + " (start one with overlay-node run, or select one with --node or --control)");
+        }
+        var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+        try {
+            channel.connect(UnixDomainSocketAddress.of(ControlPath.checked(path)));
+            return new ControlConnection(channel);
+        } catch (IOException e) {
+            channel.close();
+            if (!Files.isReadable(path) || e instanceof AccessDeniedException) {
+                throw new BadInput(
+                        "the control socket " + path + " belongs to "
+                                + Files.getOwner(path).getName() + ": run the command as that user",
+                        e);
+            }
+            throw new BadInput(
+                    "no node listens on the control socket " + path
+                            + ": the node died and left the socket behind (restarting the node replaces it)",
+                    e);
+        } catch (RuntimeException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    void write(JsonNode request) throws IOException {
+        lines.write(request.toString());
+    }
+
+    /**
+     * Reads the next reply.
+     *
+     * @throws BadInput if the node sent an error instead
+     */
+    <R> R read(Class<R> type) throws IOException {
+        String line = lines.read()
+                .orElseThrow(() ->
+                        new IOException("the node closed the connection: it has stopped or is overloaded (try again)"));
+        JsonNode reply = Json.MAPPER.readTree(line);
+        if (reply.has("error")) {
+            throw new BadInput("the node refused: " + reply.path("error").asText());
+        }
+        try {
+            return Json.MAPPER.treeToValue(reply, type);
+        } catch (JacksonException e) {
+            throw new IOException(
+                    "cannot read the node's reply, which may be from another version: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /** Closes the connection. A blocked read or write fails with an {@link AsynchronousCloseException}. */
+    @Override
+    public void close() throws IOException {
+        lines.close();
+    }
+
+    /** Defers loading Jackson until a reply arrives. */
+    private static final class Json {
+        static final JsonMapper MAPPER = JsonMapper.builder().build();
+    }
+}

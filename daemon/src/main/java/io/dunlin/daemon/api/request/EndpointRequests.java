@@ -1,0 +1,51 @@
+package io.dunlin.daemon.api.request;
+
+import static io.dunlin.daemon.api.request.Operation.Kind.COMMAND;
+import static io.dunlin.daemon.api.request.Operation.Kind.QUERY;
+import static io.dunlin.daemon.api.request.Operation.Kind.STREAM;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.reply.StreamReply;
+import io.dunlin.daemon.api.spec.EndpointJson;
+import org.jspecify.annotations.Nullable;
+
+/** The requests about the node's endpoints. Where a request addresses one network, {@code network} may be null if the node has only one. */
+public final class EndpointRequests {
+    private EndpointRequests() {}
+
+    /**
+     * Lists the node's endpoints.
+     *
+     * @param network the network whose endpoints to list, or null for all networks
+     */
+    @Operation(name = "endpoints", kind = QUERY)
+    public record ListEndpoints(@Nullable String network) implements Request<EndpointsReply> {}
+
+    /** Attaches an endpoint, immediately or as soon as its namespace exists, and returns it. */
+    @Operation(name = "attach-endpoint", kind = COMMAND)
+    public record AttachEndpoint(
+            @Nullable String network,
+            @JsonProperty(required = true) EndpointJson endpoint) implements Request<EndpointsReply> {}
+
+    /** Detaches an endpoint, whether a command or the configuration file declared it, and returns its last state. */
+    @Operation(name = "detach-endpoint", kind = COMMAND)
+    public record DetachEndpoint(
+            @Nullable String network,
+            @JsonProperty(required = true) String endpoint) implements Request<EndpointsReply> {}
+
+    /**
+     * Forwards a port of the host to a workload for as long as the client stays connected. The first reply has the listen address; each further reply
+     * describes a connection that failed.
+     *
+     * @param listen {@code [ADDRESS:]PORT}, or null for a Unix domain socket that only the node's user can access
+     * @param to the target as {@code NAME:PORT}, or null for a SOCKS proxy
+     * @param udp whether to forward UDP instead of TCP; requires {@code listen} and {@code to}
+     */
+    @Operation(name = "forward", kind = STREAM)
+    public record ForwardPort(
+            @Nullable String network,
+            @Nullable String listen,
+            @Nullable String to,
+            boolean udp) implements Request<StreamReply> {}
+}

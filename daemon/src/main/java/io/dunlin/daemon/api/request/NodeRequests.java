@@ -1,0 +1,83 @@
+package io.dunlin.daemon.api.request;
+
+import static io.dunlin.daemon.api.request.Operation.Kind.COMMAND;
+import static io.dunlin.daemon.api.request.Operation.Kind.QUERY;
+import static io.dunlin.daemon.api.request.Operation.Kind.STREAM;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import io.dunlin.daemon.api.reply.KeysReply;
+import io.dunlin.daemon.api.reply.MetricsReply;
+import io.dunlin.daemon.api.reply.PoolsReply;
+import io.dunlin.daemon.api.reply.ReloadReply;
+import io.dunlin.daemon.api.reply.StatsReply;
+import io.dunlin.daemon.api.reply.StatusReply;
+import io.dunlin.daemon.api.reply.StreamReply;
+import io.dunlin.metrics.TextFormat;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The requests about the node itself: its state, counters, configuration, address pools and encryption keys. */
+public final class NodeRequests {
+    private NodeRequests() {}
+
+    /** Returns the node's problems, peers, networks, endpoints and services. */
+    @Operation(name = "status", kind = QUERY, lenient = true)
+    public record GetStatus() implements Request<StatusReply> {}
+
+    /** Returns the node's packet and drop counters. */
+    @Operation(name = "stats", kind = QUERY, lenient = true)
+    public record GetStats() implements Request<StatsReply> {}
+
+    /**
+     * Returns the node's metrics as text.
+     *
+     * @param format {@code openmetrics} (the default) or {@code prometheus}
+     */
+    @Operation(name = "metrics", kind = QUERY)
+    public record GetMetrics(@Nullable String format) implements Request<MetricsReply> {
+        public static GetMetrics of(TextFormat format) {
+            return new GetMetrics(format.name().toLowerCase(Locale.ROOT));
+        }
+    }
+
+    /**
+     * Streams one line for each of the next packets that pass through the node, followed by an end marker.
+     *
+     * @param packets the number of packets, as a number or, from an HTTP query, as a string
+     */
+    @Operation(name = "trace", kind = STREAM, lenient = true)
+    public record TracePackets(@Nullable JsonNode packets) implements Request<StreamReply> {
+        public static TracePackets of(int packets) {
+            return new TracePackets(IntNode.valueOf(packets));
+        }
+    }
+
+    /**
+     * Applies the node's configuration file again and returns what changed.
+     *
+     * @param check whether to report the changes without applying them
+     */
+    @Operation(name = "reload", kind = COMMAND)
+    public record Reload(boolean check) implements Request<ReloadReply> {}
+
+    /** Returns the usage of the address pools and networks. */
+    @Operation(name = "pools", kind = QUERY, lenient = true)
+    public record GetPools() implements Request<PoolsReply> {}
+
+    /** Releases the addresses of a node that has failed permanently. */
+    @Operation(name = "reclaim", kind = COMMAND, lenient = true)
+    public record ReclaimAddresses(@Nullable String node) implements Request<PoolsReply.Reclaimed> {}
+
+    /** Returns the state of key rotation. */
+    @Operation(name = "keys", kind = QUERY, lenient = true)
+    public record GetKeys() implements Request<KeysReply> {}
+
+    /** Starts a key rotation and returns the state before it. */
+    @Operation(name = "rotate", kind = COMMAND, lenient = true)
+    public record RotateKeys() implements Request<KeysReply> {}
+
+    /** Returns the security associations with their keys, if the node was started with {@code --unsafe-show-keys}. */
+    @Operation(name = "reveal", kind = COMMAND, lenient = true)
+    public record RevealKeys() implements Request<KeysReply.Revealed> {}
+}

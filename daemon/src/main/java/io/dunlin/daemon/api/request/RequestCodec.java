@@ -1,0 +1,90 @@
+package io.dunlin.daemon.api.request;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.daemon.errors.BadInput;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Converts request records to and from JSON.
+ *
+ * <p>Decoding is strict, because a node that skipped a misspelled field would do something other than what it was told: see {@link RequestSchema}. An absent
+ * or null field becomes null, false, zero or an empty collection, according to the component's type. Encoding omits those same values, so that a node of an
+ * earlier version accepts every request that does not use a newer field.
+ */
+public final class RequestCodec {
+    /** The field that names the operation. */
+    public static final String OPERATION_FIELD = "ask";
+
+    private static final JsonMapper JSON = mapper();
+
+    private RequestCodec() {}
+
+    private static JsonMapper mapper() {
+        var builder = JsonMapper.builder()
+                .disable(
+                        DeserializationFeature
+                                .FAIL_ON_UNKNOWN_PROPERTIES) // RequestSchema rejects them, with a better message.
+                .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+                .defaultPropertyInclusion(include(JsonInclude.Include.NON_NULL));
+        for (Class<?> type : List.of(List.class, Map.class)) {
+            builder.withConfigOverride(
+                    type,
+                    rules -> rules.setIncludeAsProperty(include(JsonInclude.Include.NON_EMPTY))
+                            .setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)));
+        }
+        for (Class<?> type : List.of(boolean.class, int.class)) {
+            builder.withConfigOverride(
+                    type, rules -> rules.setIncludeAsProperty(include(JsonInclude.Include.NON_DEFAULT)));
+        }
+        return builder.build();
+    }
+
+    private static JsonInclude.Value include(JsonInclude.Include rule) {
+        return JsonInclude.Value.construct(rule, JsonInclude.Include.ALWAYS);
+    }
+
+    /** Returns the operation that a request type declares. */
+    public static Operation operation(Class<?> type) {
+        return Objects.requireNonNull(type.getAnnotation(Operation.class), type.getName());
+    }
+
+    /** Returns a request as it is sent, with the name of its operation. */
+    public static ObjectNode encode(Request<?> request) {
+        return JSON.createObjectNode()
+                .put(OPERATION_FIELD, operation(request.getClass()).name())
+                .setAll(encodeFields(request));
+    }
+
+    /** Returns the fields of a request, or of an object nested in one, that differ from their defaults. */
+    public static ObjectNode encodeFields(Object value) {
+        return JSON.valueToTree(value);
+    }
+
+    /**
+     * Binds a JSON object to a request record, or to a record that is nested in requests.
+     *
+     * @throws BadInput if a field is unknown, missing or of the wrong type
+     */
+    public static <T> T decode(JsonNode json, Class<T> type) {
+        Operation operation = type.getAnnotation(Operation.class);
+        if (operation == null || !operation.lenient()) {
+            RequestSchema.check(json, type);
+        }
+        try {
+            return JSON.treeToValue(json, type);
+        } catch (JsonProcessingException e) {
+            // Jackson's message may quote a confidential value.
+            throw new BadInput("invalid request: check the types of its fields", e);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.dunlin.daemon.api.request;
+
+import static io.dunlin.daemon.api.request.Operation.Kind.COMMAND;
+import static io.dunlin.daemon.api.request.Operation.Kind.QUERY;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.dunlin.daemon.api.reply.OutputReply;
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.reply.TasksReply;
+import io.dunlin.daemon.api.spec.PublishedChange;
+import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.overlay.ServiceJson;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The requests about services and their tasks. {@code network} may be null wherever it is unambiguous. */
+public final class ServiceRequests {
+    private ServiceRequests() {}
+
+    /** Lists the services that the node knows. */
+    @Operation(name = "services", kind = QUERY, lenient = true)
+    public record ListServices() implements Request<ServicesReply> {}
+
+    /** Returns one service. */
+    @Operation(name = "inspect-service", kind = QUERY)
+    public record InspectService(
+            @Nullable String network,
+            @JsonProperty(required = true) String service) implements Request<ServicesReply> {}
+
+    /**
+     * Creates a service and returns it.
+     *
+     * @param publish the host ports to publish, such as {@code 8080:80}
+     * @param tasks what the swarm runs for the service, or null if its backends are attached individually
+     */
+    @Operation(name = "create-service", kind = COMMAND)
+    public record CreateService(
+            @Nullable String network,
+            @JsonProperty(required = true) ServiceJson service,
+            List<String> publish,
+            @Nullable TaskChange tasks)
+            implements Request<ServicesReply> {
+        public static CreateService of(
+                @Nullable String network,
+                ServiceSpec service,
+                List<PublishedPort> published,
+                @Nullable TaskChange tasks) {
+            return new CreateService(network, ServiceJson.of(service), PublishedChange.format(published), tasks);
+        }
+    }
+
+    /**
+     * Changes the published ports or the tasks of a service, and returns the service.
+     *
+     * @param tasks the change to the tasks, or null for none; swarm only
+     * @param rollback whether to return to the tasks' previous specification; swarm only
+     */
+    @Operation(name = "update-service", kind = COMMAND)
+    public record UpdateService(
+            @Nullable String network,
+            @JsonProperty(required = true) String service,
+            List<String> publishAdd,
+            List<String> publishRemove,
+            @Nullable TaskChange tasks,
+            boolean rollback)
+            implements Request<ServicesReply> {
+        public static UpdateService of(
+                @Nullable String network, String service, PublishedChange ports, @Nullable TaskChange tasks) {
+            return new UpdateService(
+                    network,
+                    service,
+                    PublishedChange.format(ports.added()),
+                    PublishedChange.format(ports.removed()),
+                    tasks,
+                    false);
+        }
+
+        public static UpdateService rollBack(@Nullable String network, String service) {
+            return new UpdateService(network, service, List.of(), List.of(), null, true);
+        }
+    }
+
+    /** Removes a service and returns its last state. */
+    @Operation(name = "remove-service", kind = COMMAND)
+    public record RemoveService(
+            @Nullable String network,
+            @JsonProperty(required = true) String service) implements Request<ServicesReply> {}
+
+    /**
+     * Stops or resumes sending new connections to a backend on this node, and returns the service. Exactly one of {@code millis} and {@code resume} is given.
+     *
+     * @param millis the time in milliseconds after which the remaining connections are reset, from 0 to 24 hours
+     */
+    @Operation(name = "drain", kind = COMMAND)
+    public record DrainBackend(
+            @Nullable String network,
+            @JsonProperty(required = true) String service,
+            @JsonProperty(required = true) String backend,
+            @Nullable Long millis,
+            boolean resume)
+            implements Request<ServicesReply> {}
+
+    /** Lists the tasks that the swarm runs for a service. */
+    @Operation(name = "tasks", kind = QUERY)
+    public record ListTasks(
+            @Nullable String network,
+            @JsonProperty(required = true) String service) implements Request<TasksReply> {}
+
+    /**
+     * Returns the output of a service's tasks on all nodes.
+     *
+     * @param lines the number of final lines to return for a task that has no position, or null for the maximum
+     * @param positions the positions from an earlier reply at which to continue, by task ID
+     */
+    @Operation(name = "task-output", kind = COMMAND)
+    public record GetTaskOutput(
+            @Nullable String network,
+            @JsonProperty(required = true) String service,
+            @Nullable Integer lines,
+            Map<String, String> positions)
+            implements Request<OutputReply> {}
+}

@@ -1,0 +1,83 @@
+package io.dunlin.daemon.api.request;
+
+import static io.dunlin.daemon.api.request.Operation.Kind.COMMAND;
+import static io.dunlin.daemon.api.request.Operation.Kind.QUERY;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.dunlin.daemon.api.reply.SwarmReply;
+import io.dunlin.daemon.api.reply.TrustReply;
+import io.dunlin.daemon.api.spec.Confidential;
+import io.dunlin.daemon.api.spec.HostAddresses;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The requests about the host's membership in a swarm. They are served even while no node runs. */
+public final class SwarmRequests {
+    private SwarmRequests() {}
+
+    /** Returns the host's identity and role in its swarm. */
+    @Operation(name = "swarm", kind = QUERY)
+    public record GetSwarm() implements Request<SwarmReply> {}
+
+    /**
+     * Initializes a swarm. The reply includes the join token for workers.
+     *
+     * @param pools the address ranges from which subnets are allocated
+     * @param maskLength the prefix length of those subnets
+     * @param forceNewCluster whether to make this manager the only one of its existing swarm instead; the other fields are then ignored
+     */
+    @Operation(name = "swarm-init", kind = COMMAND)
+    public record InitSwarm(
+            @JsonUnwrapped HostAddresses addresses,
+            List<String> pools,
+            @Nullable Integer maskLength,
+            boolean forceNewCluster)
+            implements Request<SwarmReply> {}
+
+    /** Joins a swarm. On a node that is already a member, no token is needed and only the addresses are updated. */
+    @Operation(name = "swarm-join", kind = COMMAND)
+    public record JoinSwarm(
+            @Confidential @Nullable String token,
+            List<String> managers,
+            @JsonUnwrapped HostAddresses addresses) implements Request<SwarmReply> {
+        /** Omits the token. */
+        @Override
+        public String toString() {
+            return "JoinSwarm[managers=" + managers + ", addresses=" + addresses + "]";
+        }
+    }
+
+    /** Leaves the swarm, and returns the identity and role that the host had. */
+    @Operation(name = "swarm-leave", kind = COMMAND)
+    public record LeaveSwarm(boolean force) implements Request<SwarmReply> {}
+
+    /**
+     * Returns a join token.
+     *
+     * @param role {@code worker} or {@code manager}
+     * @param rotate whether to invalidate the role's current token first
+     */
+    @Operation(name = "swarm-token", kind = COMMAND)
+    public record GetJoinToken(
+            @JsonProperty(required = true) String role, boolean rotate) implements Request<SwarmReply> {}
+
+    /**
+     * Returns the swarm's root CA, after making the requested changes, if any.
+     *
+     * @param rotate whether to start a rotation of the root CA
+     * @param certificateSeconds the new validity of node certificates in seconds, or null to keep it
+     */
+    @Operation(name = "swarm-ca", kind = COMMAND)
+    public record ConfigureCa(boolean rotate, @Nullable Integer certificateSeconds) implements Request<TrustReply> {}
+
+    /** Writes a backup of the swarm to a new file on the node's host. */
+    @Operation(name = "swarm-backup", kind = COMMAND)
+    public record BackUpSwarm(@JsonProperty(required = true) String file) implements Request<SwarmReply> {}
+
+    /** Restores a swarm from a backup, with this node as its manager. The reply includes the join token for workers. */
+    @Operation(name = "swarm-restore", kind = COMMAND)
+    public record RestoreSwarm(
+            @JsonProperty(required = true) String file,
+            @JsonUnwrapped HostAddresses addresses) implements Request<SwarmReply> {}
+}

@@ -1,0 +1,93 @@
+package io.dunlin.daemon.api.spec;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The JSON form of an endpoint to attach. Only the name is required:
+ *
+ * <pre>{@code
+ * {"name":"db","addresses":["10.1.0.9"],"namespace":"/run/netns/db","device":"eth0","routes":["0.0.0.0/0"],"service":"web","weight":2,"gateway":true}
+ * }</pre>
+ *
+ * @param pid a process in the workload's network namespace, as an alternative to {@code namespace}
+ * @param gateway whether the workload reaches external addresses through its node, or null for the network's setting
+ */
+public record EndpointJson(
+        @JsonProperty(required = true) String name,
+        List<String> addresses,
+        @Nullable String namespace,
+        @Nullable Integer pid,
+        @Nullable String device,
+        List<String> routes,
+        @Nullable Boolean gateway,
+        @Nullable String service,
+        @Nullable Integer weight) {
+    /**
+     * Returns the JSON form of an endpoint that has a device.
+     *
+     * @param hasGateway true to enable the gateway, false to follow the network's setting
+     */
+    public static EndpointJson of(EndpointSpec spec, boolean hasGateway) {
+        if (spec.place() instanceof EndpointSpec.Place.InMemory) {
+            throw new IllegalArgumentException("endpoint \"" + spec.name()
+                    + "\" is in memory: only the program that embeds the node can attach it");
+        }
+        return new EndpointJson(
+                spec.name(),
+                spec.addresses().stream().map(IpAddress::toString).toList(),
+                spec.place() instanceof EndpointSpec.Place.NamespacePath(var path) ? path.toString() : null,
+                spec.place() instanceof EndpointSpec.Place.NamespacePid(long process) ? Math.toIntExact(process) : null,
+                spec.device(),
+                spec.routes().stream().map(Cidr::toString).toList(),
+                hasGateway ? true : null,
+                spec.service(),
+                spec.weight());
+    }
+
+    /**
+     * Parses and validates the fields.
+     *
+     * @throws BadInput if a value is invalid
+     */
+    public EndpointSpec toSpec() {
+        try {
+            return new EndpointSpec(
+                    name,
+                    addresses.stream().map(IpAddress::parse).toList(),
+                    device == null ? EndpointSpec.DEFAULT_DEVICE : device,
+                    place(),
+                    routes.stream().map(Cidr::parse).toList(),
+                    service,
+                    weight == null ? 1 : weight);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(e);
+        }
+    }
+
+    private EndpointSpec.Place place() {
+        if (namespace != null && pid != null) {
+            throw new BadInput("\"namespace\" and \"pid\" cannot be combined: give one of them");
+        }
+        if (pid != null) {
+            if (pid < 1) {
+                throw new BadInput("invalid pid " + pid + ": expected the ID of a running process, 1 or greater");
+            }
+            return new EndpointSpec.Place.NamespacePid(pid);
+        }
+        if (namespace == null) {
+            return new EndpointSpec.Place.OwnNamespace();
+        }
+        if (!namespace.startsWith("/")) {
+            throw new BadInput(
+                    "invalid namespace \"" + namespace + "\": expected an absolute path, such as /run/netns/web1");
+        }
+        return new EndpointSpec.Place.NamespacePath(Path.of(namespace));
+    }
+}

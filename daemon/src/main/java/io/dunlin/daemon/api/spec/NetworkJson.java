@@ -1,0 +1,138 @@
+package io.dunlin.daemon.api.spec;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.swarm.SwarmNetworkSpec;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The JSON form of a network to create. Only the name is required:
+ *
+ * <pre>{@code
+ * {"name":"backend","vni":4096,"subnets":["10.1.0.0/24"],"encrypted":true,"internal":true,"mtu":1400,"gateway":false}
+ * }</pre>
+ *
+ * @param gateway whether the network's endpoints on this node reach external addresses through it; not available in a swarm
+ * @param mtu the size of the largest inner packet in bytes, or 0 to derive it from the underlay; not available in a swarm
+ * @param attachable whether commands may attach endpoints; without a swarm they always may
+ * @param swarm the settings that only a swarm supports
+ */
+public record NetworkJson(
+        @JsonProperty(required = true) String name,
+        @Nullable Integer vni,
+        List<String> subnets,
+        boolean encrypted,
+        boolean internal,
+        boolean gateway,
+        int mtu,
+        boolean attachable,
+        @JsonUnwrapped SwarmOptions swarm) {
+    /**
+     * The network settings that only a swarm supports.
+     *
+     * @param gateways gateway addresses, accepted for compatibility with Docker; each must be the first address of its subnet
+     * @param ranges the parts of the subnets from which endpoint addresses are allocated
+     * @param ingress whether the network carries the traffic of published ports
+     * @param underlayMtu the underlay's MTU in bytes, or 0 to let each node use its own
+     */
+    public record SwarmOptions(
+            List<String> gateways, List<String> ranges, boolean ingress, Map<String, String> labels, int underlayMtu) {
+        public static final SwarmOptions NONE = new SwarmOptions(List.of(), List.of(), false, Map.of(), 0);
+    }
+
+    public static NetworkJson of(NetworkSpec spec) {
+        return of(spec, false, false, SwarmOptions.NONE);
+    }
+
+    public static NetworkJson of(NetworkSpec spec, boolean hasGateway, boolean isAttachable, SwarmOptions swarm) {
+        Vni vni = spec.vni();
+        return new NetworkJson(
+                spec.name(),
+                vni == null ? null : vni.value(),
+                spec.subnets().stream().map(Cidr::toString).toList(),
+                spec.isEncrypted(),
+                spec.isInternal(),
+                hasGateway,
+                spec.mtu(),
+                isAttachable,
+                swarm);
+    }
+
+    /**
+     * Returns the specification for a node without a swarm.
+     *
+     * @throws BadInput if a value is invalid or needs a swarm
+     */
+    public NetworkSpec toSpec() {
+        if (!swarm.equals(SwarmOptions.NONE)) {
+            throw new BadInput(
+                    "\"gateways\", \"ranges\", \"ingress\", \"labels\" and \"underlayMtu\" apply only to the networks of a swarm:"
+                            + " initialize one with \"overlay-node swarm init\"");
+        }
+        return commonSpec();
+    }
+
+    /**
+     * Returns the specification for a swarm.
+     *
+     * @throws BadInput if a value is not available in a swarm
+     * @throws IllegalArgumentException if a value is invalid
+     */
+    public SwarmNetworkSpec toSwarmSpec() {
+        if (gateway) {
+            throw new BadInput(
+                    "--opt gateway is not available in a swarm: enable it for each endpoint with \"overlay-node endpoint attach --gateway\"");
+        }
+        if (mtu != 0) {
+            throw new BadInput(
+                    "--mtu " + mtu
+                            + " is not available in a swarm: set the underlay's MTU with --opt com.docker.network.driver.mtu=N");
+        }
+        NetworkSpec network = commonSpec();
+        swarm.gateways().forEach(address -> checkGateway(network.subnets(), IpAddress.parse(address)));
+        SwarmNetworkSpec spec = SwarmNetworkSpec.of(network);
+        for (String range : swarm.ranges()) {
+            spec = spec.range(range);
+        }
+        for (Map.Entry<String, String> label : swarm.labels().entrySet()) {
+            spec = spec.label(label.getKey(), label.getValue());
+        }
+        spec = spec.underlayMtu(swarm.underlayMtu());
+        spec = attachable ? spec : spec.notAttachable();
+        return swarm.ingress() ? spec.ingress() : spec;
+    }
+
+    private NetworkSpec commonSpec() {
+        try {
+            return new NetworkSpec(
+                    name,
+                    vni == null ? null : new Vni(vni),
+                    subnets.stream().map(Cidr::parse).toList(),
+                    encrypted,
+                    internal,
+                    mtu);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(e);
+        }
+    }
+
+    /** Every node answers at the first address of a subnet, so no other gateway address is possible. */
+    private static void checkGateway(List<Cidr> subnets, IpAddress gateway) {
+        Cidr subnet = subnets.stream()
+                .filter(each -> each.contains(gateway))
+                .findFirst()
+                .orElseThrow(() -> new BadInput("no matching subnet for gateway " + gateway));
+        var first = new IpAddress(subnet.base().high(), subnet.base().low() + 1);
+        if (!gateway.equals(first)) {
+            throw new BadInput(
+                    "invalid gateway " + gateway + " for subnet " + subnet + ": expected its first address, " + first);
+        }
+    }
+}

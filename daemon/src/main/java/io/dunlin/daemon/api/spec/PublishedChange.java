@@ -1,0 +1,67 @@
+package io.dunlin.daemon.api.spec;
+
+import io.dunlin.daemon.api.reply.PublishedPorts;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.PublishedPort;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A change to the published ports of a service.
+ *
+ * @param added the ports to publish; each replaces an existing one with the same protocol and published number
+ * @param removed the ports to unpublish; one without a published number matches every port with its target
+ */
+public record PublishedChange(List<PublishedPort> added, List<PublishedPort> removed) {
+    public static final PublishedChange NONE = new PublishedChange(List.of(), List.of());
+
+    public PublishedChange {
+        added = List.copyOf(added);
+        removed = List.copyOf(removed);
+    }
+
+    /**
+     * Parses ports such as {@code 8080:80} and {@code 53/udp}.
+     *
+     * @throws BadInput if a port is invalid
+     */
+    public static List<PublishedPort> parse(List<String> ports) {
+        try {
+            return ports.stream()
+                    .flatMap(text -> PublishedPort.parse(text).stream())
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(e);
+        }
+    }
+
+    /** Formats ports as {@link #parse} reads them. */
+    public static List<String> format(List<PublishedPort> ports) {
+        return ports.stream().map(PublishedPort::toString).toList();
+    }
+
+    /**
+     * Returns the ports that a service publishes after this change.
+     *
+     * @throws BadInput if a port to remove is not published
+     */
+    public List<PublishedPort> applyTo(String service, List<PublishedPort> before) {
+        var after = new ArrayList<>(before);
+        for (PublishedPort gone : removed) {
+            boolean wasPublished = after.removeIf(port -> port.protocol() == gone.protocol()
+                    && port.target() == gone.target()
+                    && (gone.published() == 0 || port.published() == gone.published()));
+            if (!wasPublished) {
+                throw new BadInput("service \"" + service + "\" does not publish " + gone + " (published: "
+                        + (before.isEmpty() ? "none" : PublishedPorts.of(before).text()) + ")");
+            }
+        }
+        for (PublishedPort port : added) {
+            after.removeIf(other -> port.published() != 0
+                    && other.protocol() == port.protocol()
+                    && other.published() == port.published());
+            after.add(port);
+        }
+        return after;
+    }
+}

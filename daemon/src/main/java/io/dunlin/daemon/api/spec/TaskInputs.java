@@ -1,0 +1,91 @@
+package io.dunlin.daemon.api.spec;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.TaskSecret;
+import io.dunlin.swarm.TaskSpec;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The part of a {@link TaskChange} that adds and removes environment variables, bind mounts and secrets. Removals are applied before additions.
+ *
+ * @param environment the variables to set, each as {@code NAME=VALUE}
+ * @param withoutEnvironment the names of the variables to remove
+ * @param mounts the bind mounts to add, each as {@code /SOURCE:/TARGET[:ro]}
+ * @param withoutMounts the targets of the mounts to remove
+ * @param secrets the secrets to add, as {@link TaskSecret#parse} reads them
+ * @param withoutSecrets the names of the secrets to remove
+ */
+public record TaskInputs(
+        @Confidential List<String> environment,
+        List<String> withoutEnvironment,
+        List<String> mounts,
+        List<String> withoutMounts,
+        List<String> secrets,
+        List<String> withoutSecrets) {
+    public static final TaskInputs NONE = adding(List.of(), List.of(), List.of());
+
+    /** Matches a variable name followed by something other than "=". Text that does not match may be a bare value, and is never quoted. */
+    private static final Pattern MISTYPED_VARIABLE = Pattern.compile("([A-Z][A-Z0-9_]*)[: ].*", Pattern.DOTALL);
+
+    /** Returns a change that removes nothing. */
+    public static TaskInputs adding(List<String> environment, List<String> mounts, List<String> secrets) {
+        return new TaskInputs(environment, List.of(), mounts, List.of(), secrets, List.of());
+    }
+
+    TaskSpec applyTo(TaskSpec before) {
+        return applyMounts(applyEnvironment(applySecrets(before)));
+    }
+
+    private TaskSpec applySecrets(TaskSpec before) {
+        TaskSpec spec = before;
+        List<String> current = before.secrets().stream().map(TaskSecret::source).toList();
+        for (String name : withoutSecrets) {
+            if (!current.contains(name)) {
+                throw new BadInput(
+                        "cannot remove secret " + name + ": the service does not use it (it uses " + current + ")");
+            }
+            spec = spec.noSecret(name);
+        }
+        for (String secret : secrets) {
+            spec = spec.secret(TaskSecret.parse(secret));
+        }
+        return spec;
+    }
+
+    private TaskSpec applyEnvironment(TaskSpec before) {
+        TaskSpec spec = before;
+        for (String name : withoutEnvironment) {
+            spec = spec.noEnvironment(name);
+        }
+        for (int i = 0; i < environment.size(); i++) {
+            String variable = environment.get(i);
+            int equals = variable.indexOf('=');
+            Matcher mistyped = MISTYPED_VARIABLE.matcher(equals < 0 ? variable : variable.substring(0, equals));
+            if (equals < 0 || mistyped.matches()) { // The "=" may be the padding of a Base64 value.
+                throw new BadInput(
+                        "environment variable " + (mistyped.matches() ? mistyped.group(1) : "number " + (i + 1))
+                                + " has no \"=\" after its name: expected NAME=VALUE");
+            }
+            spec = spec.environment(variable.substring(0, equals), variable.substring(equals + 1));
+        }
+        return spec;
+    }
+
+    private TaskSpec applyMounts(TaskSpec before) {
+        TaskSpec spec = before;
+        for (String target : withoutMounts) {
+            spec = spec.noMount(target);
+        }
+        if (!mounts.isEmpty() && !before.kind().equals(TaskSpec.IMAGE)) {
+            throw new BadInput(
+                    "mounts apply only to images, because a program uses its host's file system: leave out the mount "
+                            + mounts.getFirst());
+        }
+        for (String mount : mounts) {
+            spec = spec.mount(mount);
+        }
+        return spec;
+    }
+}

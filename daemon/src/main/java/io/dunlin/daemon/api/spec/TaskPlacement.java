@@ -1,0 +1,53 @@
+package io.dunlin.daemon.api.spec;
+
+import io.dunlin.swarm.Replicas;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link TaskChange} that says how many tasks run, and on which nodes.
+ *
+ * @param everyNode whether one task runs on every node; read only when the service is created
+ * @param constraints the placement constraints to add, such as {@code node.role==worker}
+ * @param withoutConstraints the placement constraints to remove
+ * @param spread the node attributes over whose values tasks are spread, such as {@code node.labels.zone}
+ * @param mostOnNode the maximum number of tasks per node, or 0 for no limit
+ * @param reserveCpus the CPUs reserved for each task, such as {@code 0.5}
+ * @param reserveMemory the memory reserved for each task, such as {@code 64M}
+ */
+public record TaskPlacement(
+        @Nullable Integer replicas,
+        boolean everyNode,
+        List<String> constraints,
+        List<String> withoutConstraints,
+        List<String> spread,
+        @Nullable Integer mostOnNode,
+        @Nullable String reserveCpus,
+        @Nullable String reserveMemory) {
+    public static final TaskPlacement NONE = of(null);
+
+    static TaskPlacement of(@Nullable Integer replicas) {
+        return new TaskPlacement(replicas, false, List.of(), List.of(), List.of(), null, null, null);
+    }
+
+    Replicas create() {
+        return everyNode ? Replicas.onEveryNode() : Replicas.of(1);
+    }
+
+    Replicas applyTo(Replicas before) {
+        Replicas after = replicas == null ? before : before.count(replicas);
+        for (String constraint : withoutConstraints) {
+            after = after.noConstraint(constraint);
+        }
+        for (String constraint : constraints) {
+            after = after.constraint(constraint);
+        }
+        for (String key : spread) {
+            after = after.spread(key);
+        }
+        after = mostOnNode == null ? after : after.mostOnNode(mostOnNode);
+        return after.reserve(
+                reserveCpus == null ? after.reservedCpus() : Quantities.cpus(reserveCpus),
+                reserveMemory == null ? after.reservedMemory() : Quantities.bytes(reserveMemory));
+    }
+}

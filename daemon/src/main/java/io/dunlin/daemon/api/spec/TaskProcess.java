@@ -1,0 +1,39 @@
+package io.dunlin.daemon.api.spec;
+
+import io.dunlin.daemon.config.NodeFile;
+import io.dunlin.swarm.TaskSpec;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link TaskChange} that says how a task's process is started, limited and stopped.
+ *
+ * @param directory the working directory
+ * @param cpus the CPU limit, such as {@code 0.5}
+ * @param memory the memory limit, such as {@code 64M}
+ * @param stopGrace the time between the stop signal and {@code SIGKILL}, such as {@code 10s}
+ * @param restart the restart condition: {@code any}, {@code on-failure} or {@code none}
+ */
+public record TaskProcess(
+        @Nullable String directory,
+        @Nullable String user,
+        @Nullable String cpus,
+        @Nullable String memory,
+        @Nullable String stopSignal,
+        @Nullable String stopGrace,
+        @Nullable String restart) {
+    public static final TaskProcess NONE = new TaskProcess(null, null, null, null, null, null, null);
+
+    TaskSpec applyTo(TaskSpec before) {
+        TaskSpec spec = directory == null ? before : before.directory(directory);
+        spec = user == null ? spec : spec.user(user);
+        spec = cpus == null ? spec : spec.cpus(Quantities.cpus(cpus));
+        spec = memory == null ? spec : spec.memory(Quantities.bytes(memory));
+        if (stopSignal != null || stopGrace != null) {
+            spec = spec.stop(
+                    stopSignal == null ? null : stopSignal.toUpperCase(Locale.ROOT),
+                    stopGrace == null ? spec.stopGrace() : NodeFile.duration(stopGrace));
+        }
+        return restart == null ? spec : spec.restart(TaskSpec.Restart.parse(restart));
+    }
+}

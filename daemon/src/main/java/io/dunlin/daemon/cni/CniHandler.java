@@ -1,0 +1,78 @@
+package io.dunlin.daemon.cni;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.daemon.api.Response;
+import io.dunlin.daemon.api.Route;
+import io.dunlin.daemon.api.request.Operation;
+import io.dunlin.daemon.cni.CniAttachments.Attached;
+import io.dunlin.daemon.cni.CniAttachments.Valid;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.node.reconcile.RejectedStateException;
+import java.io.IOException;
+import java.util.List;
+
+/** A call that the plugin passes on. The answer is what it prints: for a failure, one that begins with its code. */
+record CniHandler(CniAttachments attachments) {
+
+    /** Returns the route. It takes unchecked JSON, because the CNI specification defines the fields and lets runtimes add more. */
+    Route route() {
+        return new Route("cni", Operation.Kind.COMMAND, json -> Response.of(printed(new CniCall(json))));
+    }
+
+    private ObjectNode printed(CniCall call) {
+        try {
+            return done(call);
+        } catch (CniException e) {
+            return failure(call, e.code(), OneLine.of(e));
+        } catch (BadInput | RejectedStateException e) {
+            return failure(call, CniException.INVALID_CONFIGURATION, OneLine.of(e));
+        } catch (IOException e) {
+            return failure(call, CniException.TRY_AGAIN_LATER, OneLine.of(e));
+        }
+    }
+
+    private static ObjectNode failure(CniCall call, int code, String message) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("code", code)
+                .put("cniVersion", call.request().path("cniVersion").asText(CniCall.VERSIONS.getLast()))
+                .put("msg", message);
+    }
+
+    private ObjectNode done(CniCall call) throws CniException, IOException {
+        String version = call.version();
+        switch (call.command()) {
+            case "ADD" -> {
+                Attached added = attachments.add(CniAttachment.of(call));
+                return CniResult.of(version, call.previousResult(), added.attachment(), added.spec(), added.network());
+            }
+            case "DEL" -> attachments.remove(call.configuration(), call.container(), call.device());
+            case "CHECK" ->
+                InterfaceCheck.require(attachments.check(call.configuration(), call.container(), call.device()));
+            case "GC" -> attachments.collect(call.configuration(), valid(call));
+            case "STATUS" -> {} // whoever answers is ready
+            default ->
+                throw new CniException(
+                        CniException.INVALID_ENVIRONMENT,
+                        "CNI_COMMAND \"" + call.command() + "\": allowed are ADD, DEL, CHECK, GC, STATUS and VERSION");
+        }
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    /** A list that is missing is no empty one: by that, all containers would lose their network. */
+    private static List<Valid> valid(CniCall call) throws CniException {
+        JsonNode valid = call.request().path("cni.dev/valid-attachments");
+        if (!valid.isArray() && !valid.isNull()) { // libcni writes an empty list as null
+            throw new CniException(
+                    CniException.INVALID_CONFIGURATION,
+                    "\"cni.dev/valid-attachments\" is missing: a list, which may be empty");
+        }
+        return valid.valueStream()
+                .map(each -> new Valid(
+                        each.path("containerID").asText(), each.path("ifname").asText()))
+                .toList();
+    }
+}

@@ -1,0 +1,30 @@
+package io.dunlin.daemon.handlers;
+
+import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
+import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
+import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
+import io.dunlin.daemon.handlers.plane.LocalNetworks;
+import io.dunlin.node.EndpointSpec;
+import java.io.IOException;
+
+/** Handles the requests that list, attach and detach the node's endpoints. */
+record EndpointHandler(LocalNetworks networks) {
+    EndpointsReply list(ListEndpoints request) {
+        return networks.describeEndpoints(request.network(), null);
+    }
+
+    EndpointsReply attach(AttachEndpoint request) throws IOException {
+        EndpointSpec spec = request.endpoint().toSpec();
+        String network = networks.resolve(request.network());
+        networks.attach(network, spec, request.endpoint().gateway());
+        return networks.describeEndpoints(network, spec.name());
+    }
+
+    EndpointsReply detach(DetachEndpoint request) {
+        String network = networks.resolve(request.network());
+        EndpointsReply before = networks.describeEndpoints(network, request.endpoint());
+        networks.detach(network, request.endpoint());
+        return before;
+    }
+}

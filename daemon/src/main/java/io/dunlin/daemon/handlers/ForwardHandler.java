@@ -1,0 +1,68 @@
+package io.dunlin.daemon.handlers;
+
+import io.dunlin.daemon.api.Response;
+import io.dunlin.daemon.api.reply.StreamReply;
+import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.forward.Forwarding;
+import io.dunlin.daemon.forward.ForwardingSpec;
+import io.dunlin.daemon.handlers.plane.LocalNetworks;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import java.io.IOException;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Forwards a host port to a workload through a temporary endpoint, which exists for as long as the client stays connected. */
+final class ForwardHandler {
+    /** The number of failure messages that are queued for a slow client; further ones are dropped. */
+    private static final int MAX_QUEUED_FAILURES = 64;
+
+    private final LocalNetworks networks;
+    private final AtomicInteger endpointNumber = new AtomicInteger();
+
+    ForwardHandler(LocalNetworks networks) {
+        this.networks = networks;
+    }
+
+    Response forward(ForwardPort request) throws IOException {
+        var spec = ForwardingSpec.parse(request.listen(), request.to(), request.udp());
+        String network = networks.resolve(request.network());
+        String name = "forward-" + endpointNumber.incrementAndGet();
+        networks.attach(network, EndpointSpec.named(name).sockets(), null);
+        var failures = new ArrayBlockingQueue<String>(MAX_QUEUED_FAILURES);
+        try {
+            Endpoint endpoint = networks.findAttached(network, name)
+                    .orElseThrow(
+                            () -> new BadInput("cannot get an address for forwarding in network \"" + network + "\": "
+                                    + networks.describeEndpoints(network, name)
+                                            .endpoints()
+                                            .getFirst()
+                                            .waitsFor()));
+            Forwarding forwarding = NetworkNamespace.ofProgram().call(() -> spec.open(endpoint, failures::offer));
+            return client -> serve(client, forwarding, failures, network, name);
+        } catch (IOException | RuntimeException e) {
+            networks.detach(network, name);
+            throw e;
+        }
+    }
+
+    private void serve(
+            Response.Client client, Forwarding forwarding, BlockingQueue<String> failures, String network, String name)
+            throws IOException {
+        Thread watcher = client.interruptOnDisconnect();
+        try (forwarding) {
+            client.send(StreamReply.listening(forwarding.text(), network));
+            while (true) {
+                client.send(StreamReply.ofLine(failures.take()));
+            }
+        } catch (InterruptedException e) {
+            // The client has disconnected, which is the normal end of forwarding.
+        } finally {
+            watcher.interrupt();
+            networks.detach(network, name);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.dunlin.daemon.handlers;
+
+import io.dunlin.daemon.api.reply.KeysReply;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.OverlayNode;
+
+/**
+ * Handles the requests about the keys of encrypted networks.
+ *
+ * @param mayReveal whether clients may read the keys
+ */
+record KeyHandler(OverlayNode node, boolean mayReveal) {
+    KeysReply status() {
+        return node.keys()
+                .map(KeysReply::of)
+                .orElseThrow(
+                        () -> new BadInput(
+                                "node " + node.name()
+                                        + " does not rotate keys: key rotation requires gossip with a keyFile (\"gossip\" in the configuration file)"));
+    }
+
+    KeysReply rotate() {
+        KeysReply before = status();
+        node.rotateKeys();
+        return before;
+    }
+
+    KeysReply.Revealed reveal() {
+        if (!mayReveal) {
+            throw new BadInput("node " + node.name()
+                    + " does not reveal its keys: start it with overlay-node run --unsafe-show-keys to allow that");
+        }
+        return new KeysReply.Revealed(node.revealAssociations());
+    }
+}

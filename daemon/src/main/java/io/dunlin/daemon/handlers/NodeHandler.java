@@ -1,0 +1,95 @@
+package io.dunlin.daemon.handlers;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.daemon.api.Response;
+import io.dunlin.daemon.api.reply.MetricsReply;
+import io.dunlin.daemon.api.reply.PoolsReply;
+import io.dunlin.daemon.api.reply.ReloadReply;
+import io.dunlin.daemon.api.reply.StatsReply;
+import io.dunlin.daemon.api.reply.StatusReply;
+import io.dunlin.daemon.api.reply.StreamReply;
+import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
+import io.dunlin.daemon.api.request.NodeRequests.ReclaimAddresses;
+import io.dunlin.daemon.api.request.NodeRequests.Reload;
+import io.dunlin.daemon.api.request.NodeRequests.TracePackets;
+import io.dunlin.daemon.desired.FileReload;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.handlers.plane.LocalServices;
+import io.dunlin.metrics.Exposition;
+import io.dunlin.metrics.TextFormat;
+import io.dunlin.node.OverlayNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
+
+/** Handles the requests about the node's state, counters, configuration and address pools. */
+record NodeHandler(OverlayNode node, FileReload configuration, LocalServices services) {
+    private static final int MAX_TRACED_PACKETS = 10_000;
+
+    StatusReply status() {
+        List<StatusReply.Waiting> waiting = configuration.networks().waiting().stream()
+                .map(each -> new StatusReply.Waiting(each.what(), each.why()))
+                .toList();
+        return StatusReply.of(node, services.describeAll(), waiting);
+    }
+
+    StatsReply stats() {
+        return StatsReply.of(node);
+    }
+
+    MetricsReply metrics(GetMetrics request) {
+        TextFormat format = switch (request.format()) {
+            case null -> TextFormat.OPENMETRICS;
+            case "openmetrics" -> TextFormat.OPENMETRICS;
+            case "prometheus" -> TextFormat.PROMETHEUS;
+            case String other ->
+                throw new BadInput("unknown metrics format \"" + other + "\": expected openmetrics or prometheus");
+        };
+        return new MetricsReply(new Exposition(node).text(format));
+    }
+
+    Response trace(TracePackets request) {
+        JsonNode given = request.packets();
+        int packets = given == null ? 0 : given.asInt(0);
+        if (packets < 1 || packets > MAX_TRACED_PACKETS) {
+            throw new BadInput("invalid packet count " + given + ": expected 1 to " + MAX_TRACED_PACKETS);
+        }
+        return client -> sendTrace(packets, client);
+    }
+
+    /** Returns after the last packet has been sent, or when the client disconnects. */
+    private void sendTrace(int packets, Response.Client client) throws IOException {
+        // The queue holds every line of the trace, so a slow client neither blocks the worker nor loses a line.
+        var lines = new ArrayBlockingQueue<String>(packets);
+        Thread watcher = client.interruptOnDisconnect();
+        node.trace(packets, lines::offer);
+        try {
+            for (int i = 0; i < packets; i++) {
+                client.send(StreamReply.ofLine(lines.take()));
+            }
+            client.send(StreamReply.END);
+        } catch (InterruptedException e) {
+            throw new IOException("the client has disconnected", e);
+        } finally {
+            watcher.interrupt();
+        }
+    }
+
+    ReloadReply reload(Reload request) throws IOException {
+        try {
+            return ReloadReply.of(request.check() ? configuration.check() : configuration.run());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the node is stopping", e);
+        }
+    }
+
+    PoolsReply pools() {
+        return PoolsReply.of(node.pools());
+    }
+
+    PoolsReply.Reclaimed reclaim(ReclaimAddresses request) {
+        return new PoolsReply.Reclaimed(node.reclaimAddresses(Objects.requireNonNullElse(request.node(), "")));
+    }
+}

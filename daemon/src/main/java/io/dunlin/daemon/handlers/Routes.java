@@ -1,0 +1,177 @@
+package io.dunlin.daemon.handlers;
+
+import io.dunlin.daemon.api.Route;
+import io.dunlin.daemon.api.RouteTable;
+import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
+import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
+import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
+import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
+import io.dunlin.daemon.api.request.MemberRequests.ListNodes;
+import io.dunlin.daemon.api.request.MemberRequests.RemoveNode;
+import io.dunlin.daemon.api.request.MemberRequests.UpdateNode;
+import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
+import io.dunlin.daemon.api.request.NetworkRequests.ListNetworks;
+import io.dunlin.daemon.api.request.NetworkRequests.RemoveNetwork;
+import io.dunlin.daemon.api.request.NodeRequests.GetKeys;
+import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
+import io.dunlin.daemon.api.request.NodeRequests.GetPools;
+import io.dunlin.daemon.api.request.NodeRequests.GetStats;
+import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
+import io.dunlin.daemon.api.request.NodeRequests.ReclaimAddresses;
+import io.dunlin.daemon.api.request.NodeRequests.Reload;
+import io.dunlin.daemon.api.request.NodeRequests.RevealKeys;
+import io.dunlin.daemon.api.request.NodeRequests.RotateKeys;
+import io.dunlin.daemon.api.request.NodeRequests.TracePackets;
+import io.dunlin.daemon.api.request.SecretRequests.CreateSecret;
+import io.dunlin.daemon.api.request.SecretRequests.ListSecrets;
+import io.dunlin.daemon.api.request.SecretRequests.RemoveSecret;
+import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
+import io.dunlin.daemon.api.request.ServiceRequests.DrainBackend;
+import io.dunlin.daemon.api.request.ServiceRequests.GetTaskOutput;
+import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
+import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
+import io.dunlin.daemon.api.request.ServiceRequests.ListTasks;
+import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
+import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
+import io.dunlin.daemon.api.request.SwarmRequests.BackUpSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.ConfigureCa;
+import io.dunlin.daemon.api.request.SwarmRequests.GetJoinToken;
+import io.dunlin.daemon.api.request.SwarmRequests.GetSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.InitSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.LeaveSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.RestoreSwarm;
+import io.dunlin.daemon.desired.FileReload;
+import io.dunlin.daemon.handlers.plane.ControlPlane;
+import io.dunlin.daemon.handlers.plane.LocalNetworks;
+import io.dunlin.daemon.handlers.plane.LocalServices;
+import io.dunlin.daemon.handlers.plane.StandaloneControlPlane;
+import io.dunlin.daemon.handlers.plane.SwarmControlPlane;
+import io.dunlin.daemon.swarm.SwarmControl;
+import io.dunlin.daemon.swarm.SwarmHost;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.Problem;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
+import io.dunlin.swarm.Swarm;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The route table of the control API: every request, and the handler that executes it. */
+public final class Routes {
+    private Routes() {}
+
+    /** Returns the routes that are served whether or not a node runs. */
+    public static RouteTable forHost(SwarmHost host) {
+        return new RouteTable(() -> {
+            var swarm = new SwarmHandler(host);
+            var routes = new ArrayList<>(List.of(
+                    Route.of(GetSwarm.class, _ -> swarm.status()),
+                    Route.of(InitSwarm.class, swarm::init),
+                    Route.of(JoinSwarm.class, swarm::join),
+                    Route.of(LeaveSwarm.class, swarm::leave),
+                    Route.of(GetJoinToken.class, swarm::joinToken),
+                    Route.of(ConfigureCa.class, swarm::configureCa).rejectingConflicts(),
+                    Route.of(BackUpSwarm.class, swarm::backUp),
+                    Route.of(RestoreSwarm.class, swarm::restore)));
+            // A running swarm node replaces these routes. Until then they explain why there is no swarm.
+            routes.addAll(swarmResources(
+                    () -> {
+                        throw swarm.unavailable();
+                    },
+                    List::of));
+            return routes;
+        });
+    }
+
+    /**
+     * Returns the routes of a running node, and adds whatever its desired state is waiting for to its health report.
+     *
+     * @param reload reloads the node's configuration file
+     * @param mayReveal whether clients may read encryption keys
+     * @param participation decides which networks the node joins and leaves as endpoints are attached and detached
+     * @param swarm the node's swarm, or empty if it is not in one
+     */
+    public static RouteTable forNode(
+            OverlayNode node,
+            FileReload reload,
+            boolean mayReveal,
+            Participation participation,
+            Optional<SwarmControl> swarm) {
+        NetworkReconciler reconciler = reload.networks();
+        node.health()
+                .include(() -> reconciler.waiting().stream()
+                        .map(each -> new Problem(Problem.WAITING, each.what(), each.why()))
+                        .toList());
+        return new RouteTable(() -> {
+            var networks = new LocalNetworks(reconciler, participation);
+            var services = new LocalServices(node, reconciler);
+            ControlPlane plane = swarm.isPresent()
+                    ? new SwarmControlPlane(swarm.get(), networks, services)
+                    : new StandaloneControlPlane(reconciler, networks, services);
+            var routes = new ArrayList<>(
+                    nodeResources(new NodeHandler(node, reload, services), new KeyHandler(node, mayReveal)));
+            routes.addAll(networkResources(plane, networks, services));
+            swarm.ifPresent(control -> routes.addAll(swarmResources(control::swarm, node.health()::problems)));
+            return routes;
+        });
+    }
+
+    private static List<Route> nodeResources(NodeHandler node, KeyHandler keys) {
+        return List.of(
+                Route.of(GetStatus.class, _ -> node.status()),
+                Route.of(GetStats.class, _ -> node.stats()),
+                Route.of(GetMetrics.class, node::metrics),
+                Route.streaming(TracePackets.class, node::trace),
+                Route.of(Reload.class, node::reload),
+                Route.of(GetPools.class, _ -> node.pools()),
+                Route.of(ReclaimAddresses.class, node::reclaim).rejectingConflicts(),
+                Route.of(GetKeys.class, _ -> keys.status()),
+                Route.of(RotateKeys.class, _ -> keys.rotate()),
+                Route.of(RevealKeys.class, _ -> keys.reveal()));
+    }
+
+    private static List<Route> networkResources(
+            ControlPlane plane, LocalNetworks localNetworks, LocalServices localServices) {
+        var networks = new NetworkHandler(plane);
+        var endpoints = new EndpointHandler(localNetworks);
+        var forwarding = new ForwardHandler(localNetworks);
+        var services = new ServiceHandler(plane, localServices);
+        return rejectingConflicts(
+                Route.of(ListNetworks.class, networks::list),
+                Route.of(CreateNetwork.class, networks::create),
+                Route.of(RemoveNetwork.class, networks::remove),
+                Route.of(ListEndpoints.class, endpoints::list),
+                Route.of(AttachEndpoint.class, endpoints::attach),
+                Route.of(DetachEndpoint.class, endpoints::detach),
+                Route.streaming(ForwardPort.class, forwarding::forward),
+                Route.of(ListServices.class, _ -> services.list()),
+                Route.of(InspectService.class, services::inspect),
+                Route.of(CreateService.class, services::create),
+                Route.of(UpdateService.class, services::update),
+                Route.of(RemoveService.class, services::remove),
+                Route.of(DrainBackend.class, services::drain));
+    }
+
+    private static List<Route> swarmResources(Supplier<Swarm> swarm, Supplier<List<Problem>> problems) {
+        var tasks = new TaskHandler(swarm);
+        var secrets = new SecretHandler(swarm);
+        var members = new MemberHandler(swarm, problems);
+        return rejectingConflicts(
+                Route.of(ListTasks.class, tasks::list),
+                Route.of(GetTaskOutput.class, tasks::output),
+                Route.of(ListSecrets.class, secrets::list),
+                Route.of(CreateSecret.class, secrets::create),
+                Route.of(RemoveSecret.class, secrets::remove),
+                Route.of(ListNodes.class, members::list),
+                Route.of(UpdateNode.class, members::update),
+                Route.of(RemoveNode.class, members::remove));
+    }
+
+    private static List<Route> rejectingConflicts(Route... routes) {
+        return Stream.of(routes).map(Route::rejectingConflicts).toList();
+    }
+}

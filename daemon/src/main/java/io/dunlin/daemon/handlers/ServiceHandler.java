@@ -1,0 +1,72 @@
+package io.dunlin.daemon.handlers;
+
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.request.ServiceRequests.CreateService;
+import io.dunlin.daemon.api.request.ServiceRequests.DrainBackend;
+import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
+import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
+import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
+import io.dunlin.daemon.api.spec.PublishedChange;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.handlers.plane.ControlPlane;
+import io.dunlin.daemon.handlers.plane.LocalServices;
+import io.dunlin.node.OverlayNetwork;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/** Handles the requests about services, with or without a swarm. Draining always acts on this node, because it hosts the backend. */
+record ServiceHandler(ControlPlane plane, LocalServices local) {
+    ServicesReply list() throws IOException {
+        return new ServicesReply(plane.services());
+    }
+
+    ServicesReply inspect(InspectService request) throws IOException {
+        return reply(plane.service(request.network(), request.service()));
+    }
+
+    ServicesReply create(CreateService request) throws IOException {
+        return reply(plane.createService(
+                request.network(),
+                request.service().toSpec(),
+                PublishedChange.parse(request.publish()),
+                request.tasks()));
+    }
+
+    ServicesReply update(UpdateService request) throws IOException {
+        var ports = new PublishedChange(
+                PublishedChange.parse(request.publishAdd()), PublishedChange.parse(request.publishRemove()));
+        return reply(
+                plane.updateService(request.network(), request.service(), ports, request.tasks(), request.rollback()));
+    }
+
+    ServicesReply remove(RemoveService request) throws IOException {
+        return reply(plane.removeService(request.network(), request.service()));
+    }
+
+    ServicesReply drain(DrainBackend request) {
+        Long millis = request.millis();
+        if (request.resume() == (millis != null)) { // A default of zero would reset all connections at once.
+            throw new BadInput(
+                    "give either \"millis\", the time after which the remaining connections are reset, or \"resume\":true");
+        }
+        OverlayNetwork network = local.network(request.network());
+        List<String> backends = local.describe(network, request.service()).backends().stream()
+                .map(ServicesReply.Backend::name)
+                .toList();
+        if (!backends.contains(request.backend())) {
+            throw new BadInput("service \"" + request.service() + "\" has no backend \"" + request.backend()
+                    + "\": it has " + backends);
+        }
+        if (millis == null) {
+            network.services().resume(request.backend());
+        } else {
+            network.services().drain(request.backend(), Duration.ofMillis(millis));
+        }
+        return reply(local.describe(network, request.service()));
+    }
+
+    private static ServicesReply reply(ServicesReply.Service service) {
+        return new ServicesReply(List.of(service));
+    }
+}

@@ -1,0 +1,145 @@
+package io.dunlin.daemon.handlers;
+
+import io.dunlin.daemon.api.reply.SwarmReply;
+import io.dunlin.daemon.api.reply.TrustReply;
+import io.dunlin.daemon.api.request.SwarmRequests.BackUpSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.ConfigureCa;
+import io.dunlin.daemon.api.request.SwarmRequests.GetJoinToken;
+import io.dunlin.daemon.api.request.SwarmRequests.InitSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.LeaveSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.RestoreSwarm;
+import io.dunlin.daemon.api.spec.HostAddresses;
+import io.dunlin.daemon.config.PoolRanges;
+import io.dunlin.daemon.config.TypedAddress;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.swarm.SwarmHost;
+import io.dunlin.daemon.swarm.SwarmPlace;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.swarm.SwarmRole;
+import io.dunlin.swarm.assembly.Credentials;
+import io.dunlin.swarm.assembly.MemberStatus;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Handles the requests about the host's membership in a swarm, and about the swarm's join tokens, root CA and backups. */
+record SwarmHandler(SwarmHost host) {
+    private static final List<String> DEFAULT_POOLS = List.of("10.0.0.0/8");
+
+    SwarmReply status() {
+        return reply(null);
+    }
+
+    SwarmReply init(InitSwarm request) throws IOException {
+        if (request.forceNewCluster()) {
+            host.forceNewCluster();
+        } else {
+            IpamConfig pools = request.pools().isEmpty() && request.maskLength() == null
+                    ? IpamConfig.defaults()
+                    : PoolRanges.of(request.pools().isEmpty() ? DEFAULT_POOLS : request.pools(), request.maskLength());
+            host.init(
+                    resolve(request.addresses()),
+                    pools,
+                    Objects.requireNonNullElse(request.addresses().dataPathPort(), NodeConfig.VXLAN_PORT));
+        }
+        return reply(host.credentials().joinToken(SwarmRole.WORKER));
+    }
+
+    SwarmReply join(JoinSwarm request) throws IOException {
+        String token = request.token();
+        if (token != null) {
+            SwarmHost.checkToken(token);
+        }
+        List<InetSocketAddress> managers = request.managers().stream()
+                .map(text -> TypedAddress.parse(text, SwarmPlace.PORT))
+                .map(address -> new InetSocketAddress(address.host(), address.port()))
+                .toList();
+        if (managers.isEmpty()) {
+            throw new BadInput(
+                    "missing field \"managers\": expected the address of at least one manager, such as 192.168.99.100:2377");
+        }
+        if (host.isMember()) {
+            host.findManagers(
+                    request.addresses().equals(HostAddresses.DEFAULTS) ? null : resolve(request.addresses()), managers);
+        } else if (token != null) {
+            host.join(resolve(request.addresses()), token, managers);
+        } else {
+            throw new BadInput(
+                    "a token is missing: give --token or --token-file (\"overlay-node swarm join-token worker\" prints it on a manager)");
+        }
+        return status();
+    }
+
+    SwarmReply leave(LeaveSwarm request) throws IOException {
+        SwarmReply before = status();
+        host.leave(request.force());
+        return before;
+    }
+
+    SwarmReply joinToken(GetJoinToken request) throws IOException {
+        SwarmRole role = switch (request.role()) {
+            case "worker" -> SwarmRole.WORKER;
+            case "manager" -> SwarmRole.MANAGER;
+            case String other -> throw new BadInput("unknown role \"" + other + "\": expected worker or manager");
+        };
+        Credentials credentials = host.credentials();
+        return reply(request.rotate() ? credentials.rotateJoinToken(role) : credentials.joinToken(role));
+    }
+
+    TrustReply configureCa(ConfigureCa request) throws IOException {
+        Credentials credentials = host.credentials();
+        Integer seconds = request.certificateSeconds();
+        if (seconds != null) {
+            credentials.certificateLifetime(Duration.ofSeconds(seconds));
+        }
+        if (request.rotate()) {
+            credentials.rotateRoot();
+        }
+        return new TrustReply(
+                credentials.rootCertificates(),
+                credentials.uncertified(),
+                credentials.certificateLifetime().toSeconds());
+    }
+
+    SwarmReply backUp(BackUpSwarm request) throws IOException {
+        host.backup(Path.of(request.file()));
+        return status();
+    }
+
+    SwarmReply restore(RestoreSwarm request) throws IOException {
+        host.restore(resolve(request.addresses()), Path.of(request.file()));
+        return reply(host.credentials().joinToken(SwarmRole.WORKER));
+    }
+
+    /** Returns the error for a request that needs a running swarm node while there is none. */
+    BadInput unavailable() {
+        return new BadInput(
+                host.isMember()
+                        ? "the node is starting or restarting: try again in a moment"
+                        : "this node is not part of a swarm: initialize one with \"overlay-node swarm init\", or join one with \"overlay-node swarm join\"");
+    }
+
+    private static SwarmPlace resolve(HostAddresses addresses) {
+        return SwarmPlace.choose(
+                addresses.advertise(), addresses.listen(), addresses.dataPath(), addresses.dataPathPort());
+    }
+
+    private SwarmReply reply(@Nullable String token) {
+        MemberStatus status = host.status();
+        return new SwarmReply(
+                status.swarmId(),
+                status.nodeId(),
+                status.nodeName(),
+                status.isManager() ? "manager" : "worker",
+                status.managers().stream().map(HostPort::toString).toList(),
+                status.error(),
+                token);
+    }
+}

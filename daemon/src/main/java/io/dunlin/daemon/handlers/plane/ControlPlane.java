@@ -1,0 +1,47 @@
+package io.dunlin.daemon.handlers.plane;
+
+import io.dunlin.daemon.api.reply.NetworksReply;
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.spec.NetworkJson;
+import io.dunlin.daemon.api.spec.PublishedChange;
+import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.node.ServiceSpec;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The owner of a node's networks and services: the managers of its swarm, or the node itself. Implementations are thread-safe.
+ *
+ * <p>A null {@code network} argument selects the only network that fits. A rejected operation throws {@link BadInput}, {@link IllegalArgumentException} or
+ * {@link IllegalStateException}.
+ */
+public sealed interface ControlPlane permits StandaloneControlPlane, SwarmControlPlane {
+    /** Returns the network with the given name, or all networks if the name is null. */
+    NetworksReply networks(@Nullable String name) throws IOException;
+
+    /** Creates a network and returns it. */
+    NetworksReply createNetwork(NetworkJson network) throws IOException;
+
+    /** Removes a network and returns its last state. With {@code force}, attached endpoints do not prevent the removal. */
+    NetworksReply removeNetwork(String name, boolean force) throws IOException;
+
+    List<ServicesReply.Service> services() throws IOException;
+
+    ServicesReply.Service service(@Nullable String network, String name) throws IOException;
+
+    /** Creates a service and returns it. If {@code tasks} is null, nothing is run for the service. */
+    ServicesReply.Service createService(
+            @Nullable String network, ServiceSpec spec, List<PublishedPort> published, @Nullable TaskChange tasks)
+            throws IOException;
+
+    /** Changes the published ports of a service, then rolls its tasks back if requested, then changes its tasks. Returns the updated service. */
+    ServicesReply.Service updateService(
+            @Nullable String network, String name, PublishedChange ports, @Nullable TaskChange tasks, boolean rollback)
+            throws IOException;
+
+    /** Removes a service and returns its last state. */
+    ServicesReply.Service removeService(@Nullable String network, String name) throws IOException;
+}

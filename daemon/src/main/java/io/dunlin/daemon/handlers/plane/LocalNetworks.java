@@ -1,0 +1,120 @@
+package io.dunlin.daemon.handlers.plane;
+
+import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.reply.NetworksReply;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.Difference;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The networks and endpoints in this node's desired state.
+ *
+ * @param participation decides which networks the node joins and leaves as endpoints are attached and detached
+ */
+public record LocalNetworks(NetworkReconciler reconciler, Participation participation) {
+    /**
+     * Returns the given network name, or the name of the node's only network if it is null.
+     *
+     * @throws BadInput if the name is null and the node does not have exactly one network
+     */
+    public String resolve(@Nullable String name) {
+        if (name != null) {
+            return name;
+        }
+        List<String> all = reconciler.wanted().networks().stream()
+                .map(DesiredNetwork::name)
+                .toList();
+        if (all.size() != 1) {
+            throw new BadInput(
+                    all.isEmpty()
+                            ? "the node is not attached to any network: create one with overlay-node network create"
+                            : "the node is attached to several networks, choose one with --network: "
+                                    + String.join(", ", all));
+        }
+        return all.getFirst();
+    }
+
+    /**
+     * Adds an endpoint to the desired state, and removes it again if it can never be attached.
+     *
+     * @param gateway whether the endpoint reaches external addresses through the node, or null for the network's setting
+     */
+    public void attach(String network, EndpointSpec spec, @Nullable Boolean gateway) throws IOException {
+        reconciler.ask(
+                desired -> participation.joined(desired, network).attach(network, spec, gateway),
+                desired -> participation.left(desired.detach(network, spec.name()), network));
+    }
+
+    /** Removes an endpoint from the desired state. */
+    public void detach(String network, String name) {
+        var _ = reconciler.change(desired -> participation.left(desired.detach(network, name), network));
+    }
+
+    /** Returns the endpoint with the given name, or empty if it is not attached at the moment. */
+    public Optional<Endpoint> findAttached(String network, String name) {
+        return attached(network).filter(each -> each.spec().name().equals(name)).findFirst();
+    }
+
+    /** Describes the network with the given name, or if the name is null, all networks in order of creation. */
+    NetworksReply describe(@Nullable String name) {
+        return new NetworksReply(desired(name)
+                .flatMap(network -> reconciler.network(network.name()).stream()
+                        .map(overlay -> NetworksReply.Network.of(overlay, network)))
+                .toList());
+    }
+
+    /**
+     * Describes endpoints in order of creation.
+     *
+     * @param network the network whose endpoints to describe, or null for all networks
+     * @param name the only endpoint to describe, or null for all
+     */
+    public EndpointsReply describeEndpoints(@Nullable String network, @Nullable String name) {
+        return new EndpointsReply(desired(network)
+                .flatMap(each -> Stream.concat(
+                        each.endpoints().stream().map(endpoint -> describeEndpoint(each.name(), endpoint)),
+                        containers(each)))
+                .filter(endpoint -> name == null || endpoint.name().equalsIgnoreCase(name))
+                .toList());
+    }
+
+    private EndpointsReply.Endpoint describeEndpoint(String network, DesiredNetwork.Endpoint desired) {
+        var item = new Difference.Item(Difference.Kind.ENDPOINT, network, desired.name());
+        EndpointSpec spec =
+                findAttached(network, desired.name()).map(Endpoint::spec).orElse(desired.spec());
+        return EndpointsReply.Endpoint.of(
+                network, desired, spec, reconciler.waitsFor(item).orElse(null));
+    }
+
+    /** Describes the endpoints that are not in the desired state, such as those of containers. The node's internal ones have no namespace and are omitted. */
+    private Stream<EndpointsReply.Endpoint> containers(DesiredNetwork network) {
+        Set<String> desired =
+                network.endpoints().stream().map(DesiredNetwork.Endpoint::name).collect(Collectors.toSet());
+        return attached(network.name())
+                .map(Endpoint::spec)
+                .filter(spec -> !desired.contains(spec.name()))
+                .filter(spec -> spec.place() instanceof EndpointSpec.Place.NamespacePath
+                        || spec.place() instanceof EndpointSpec.Place.NamespacePid)
+                .map(spec -> EndpointsReply.Endpoint.ofDocker(network.name(), spec));
+    }
+
+    private Stream<Endpoint> attached(String network) {
+        return reconciler.network(network).stream().flatMap(overlay -> overlay.endpoints().stream());
+    }
+
+    private Stream<DesiredNetwork> desired(@Nullable String name) {
+        return reconciler.wanted().networks().stream()
+                .filter(network -> name == null || network.name().equals(name));
+    }
+}

@@ -1,0 +1,92 @@
+package io.dunlin.daemon.handlers.plane;
+
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.node.ServiceStatus;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The services in the networks that this node is attached to, as its load balancer sees them. */
+public record LocalServices(OverlayNode node, NetworkReconciler reconciler) {
+    /**
+     * Returns the network with the given name, or the node's only network if the name is null.
+     *
+     * @throws BadInput if there is no such network
+     */
+    public OverlayNetwork network(@Nullable String name) {
+        List<OverlayNetwork> all = node.networks();
+        List<String> names = all.stream().map(network -> network.spec().name()).toList();
+        if (name == null) {
+            if (all.size() == 1) {
+                return all.getFirst();
+            }
+            throw new BadInput(
+                    all.isEmpty()
+                            ? "node " + node.name() + " is not attached to any network"
+                            : "node " + node.name() + " is attached to several networks, choose one with --network: "
+                                    + String.join(", ", names));
+        }
+        int index = names.indexOf(name);
+        if (index < 0) {
+            throw new BadInput("node " + node.name() + " is not attached to network \"" + name + "\" (attached: "
+                    + (names.isEmpty() ? "none" : String.join(", ", names)) + ")");
+        }
+        return all.get(index);
+    }
+
+    /** Describes the services of all networks. */
+    public List<ServicesReply.Service> describeAll() {
+        return node.networks().stream()
+                .flatMap(network -> network.services().all().stream().map(status -> describe(network, status)))
+                .toList();
+    }
+
+    /**
+     * Describes one service.
+     *
+     * @throws BadInput if the network has no such service
+     */
+    public ServicesReply.Service describe(OverlayNetwork network, String name) {
+        return describe(network, status(network, name));
+    }
+
+    ServiceStatus status(OverlayNetwork network, String name) {
+        return network.services()
+                .status(name)
+                .orElseThrow(() -> new BadInput("network \"" + network.spec().name() + "\" has no service \"" + name
+                        + "\": list the services with overlay-node service ls"));
+    }
+
+    private ServicesReply.Service describe(OverlayNetwork network, ServiceStatus status) {
+        String networkName = network.spec().name();
+        String service = status.spec().name();
+        return ServicesReply.Service.of(
+                networkName,
+                status,
+                withAssignedPorts(networkName, service, reconciler.wanted().published(networkName, service)));
+    }
+
+    /** Replaces each port that has no published number by the ports that this host has assigned for it, one for each backend. */
+    List<PublishedPort> withAssignedPorts(String network, String service, List<PublishedPort> published) {
+        return published.stream()
+                .flatMap(port -> port.published() == 0 ? assigned(network, service, port) : Stream.of(port))
+                .toList();
+    }
+
+    private Stream<PublishedPort> assigned(String network, String service, PublishedPort port) {
+        List<PublishedPort> assigned = node.networks().stream()
+                .filter(each -> each.spec().name().equalsIgnoreCase(network))
+                .flatMap(each -> each.ports().all().stream())
+                .filter(open ->
+                        open.service().equalsIgnoreCase(service) && open.port().equals(port))
+                .flatMap(open -> open.numbers().stream())
+                .map(port::at)
+                .toList();
+        return assigned.isEmpty() ? Stream.of(port) : assigned.stream();
+    }
+}

@@ -1,0 +1,122 @@
+package io.dunlin.daemon.handlers.plane;
+
+import io.dunlin.daemon.api.reply.NetworksReply;
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.spec.NetworkJson;
+import io.dunlin.daemon.api.spec.PublishedChange;
+import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayService;
+import io.dunlin.node.PublishedPort;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The control plane of a node without a swarm. Changes go to the node's own desired state, and last until the node stops. */
+public record StandaloneControlPlane(
+        NetworkReconciler reconciler, LocalNetworks localNetworks, LocalServices localServices)
+        implements ControlPlane {
+    @Override
+    public NetworksReply networks(@Nullable String name) {
+        return localNetworks.describe(name);
+    }
+
+    @Override
+    public NetworksReply createNetwork(NetworkJson network) throws IOException {
+        NetworkSpec spec = network.toSpec();
+        reconciler.ask(desired -> desired.create(spec, network.gateway()), desired -> desired.remove(spec.name()));
+        return localNetworks.describe(spec.name());
+    }
+
+    @Override
+    public NetworksReply removeNetwork(String name, boolean force) {
+        if (force) {
+            throw new BadInput(
+                    "--force applies only to the networks of a swarm: detach the endpoints, then remove the network without it");
+        }
+        NetworksReply before = localNetworks.describe(name);
+        var _ = reconciler.change(desired -> desired.remove(name));
+        return before;
+    }
+
+    @Override
+    public List<ServicesReply.Service> services() {
+        return localServices.describeAll();
+    }
+
+    @Override
+    public ServicesReply.Service service(@Nullable String network, String name) {
+        return localServices.describe(localServices.network(network), name);
+    }
+
+    /** Creates a service, or starts announcing an identical one that another node has created. */
+    @Override
+    public ServicesReply.Service createService(
+            @Nullable String network, ServiceSpec spec, List<PublishedPort> published, @Nullable TaskChange tasks)
+            throws IOException {
+        rejectTasks(tasks != null);
+        OverlayNetwork overlay = localServices.network(network);
+        String networkName = overlay.spec().name();
+        boolean isReconciled = reconciler.wanted().network(networkName).isPresent() || !published.isEmpty();
+        if (isReconciled) {
+            var _ = reconciler
+                    .wanted()
+                    .offer(networkName, spec, published); // Validates the change before anything is created.
+        }
+        PublishedPort.check(spec, published);
+        OverlayService created = overlay.service(spec);
+        if (isReconciled) {
+            reconciler.ask(
+                    desired -> desired.offer(networkName, spec, published),
+                    desired -> desired.withdraw(networkName, spec.name()));
+        }
+        return localServices.describe(overlay, created.name());
+    }
+
+    @Override
+    public ServicesReply.Service updateService(
+            @Nullable String network, String name, PublishedChange ports, @Nullable TaskChange tasks, boolean rollback)
+            throws IOException {
+        rejectTasks(tasks != null || rollback);
+        OverlayNetwork overlay = localServices.network(network);
+        String networkName = overlay.spec().name();
+        ServiceSpec spec = localServices.status(overlay, name).spec();
+        List<PublishedPort> before = reconciler.wanted().published(networkName, spec.name());
+        List<PublishedPort> after = ports.applyTo(spec.name(), before);
+        PublishedPort.check(spec, after);
+        if (!after.equals(before)) {
+            reconciler.ask(
+                    desired -> desired.publish(networkName, spec.name(), after),
+                    desired -> desired.publish(networkName, spec.name(), before));
+        }
+        return localServices.describe(overlay, spec.name());
+    }
+
+    /** Stops announcing a service. The service continues to exist if another node announces it. */
+    @Override
+    public ServicesReply.Service removeService(@Nullable String network, String name) {
+        OverlayNetwork overlay = localServices.network(network);
+        String networkName = overlay.spec().name();
+        ServicesReply.Service before = localServices.describe(overlay, name);
+        OverlayService own = overlay.services()
+                .own(name)
+                .orElseThrow(() -> new BadInput("service \"" + name + "\" is announced by " + before.nodes()
+                        + ", not by node " + localServices.node().name() + ": remove it there"));
+        own.close();
+        if (reconciler.wanted().offers(networkName, name)) {
+            var _ = reconciler.change(desired -> desired.withdraw(networkName, name));
+        }
+        return before;
+    }
+
+    private static void rejectTasks(boolean hasTasks) {
+        if (hasTasks) {
+            throw new BadInput(
+                    "only a swarm can run tasks, and this node is not part of one: initialize one with \"overlay-node swarm init\"");
+        }
+    }
+}
