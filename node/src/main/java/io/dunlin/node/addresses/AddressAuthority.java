@@ -9,52 +9,58 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who says which VNI and subnets a network has, and which addresses an endpoint: for as long as there are no managers the nodes among themselves,
- * {@link GossipedAddresses}. Any thread; not under the node's lock where it waits.
+ * Allocates the VNIs and subnets of networks and the addresses of endpoints. Without managers, the nodes do this among
+ * themselves with {@link GossipedAddresses}. Thread-safe; blocking methods must not be called under the node's lock.
  */
 public interface AddressAuthority {
     /**
-     * Takes part in networks; waits, where one lacks something, for all of them together.
+     * Attaches the node to networks. If any lack a VNI or subnet, blocks while they are allocated concurrently.
      *
-     * @return the same with what they lacked
-     * @throws IllegalStateException if there is a network of such a name which is not what is asked for, or nothing is free: then it takes part in none
+     * @return the specifications with the missing values filled in
+     * @throws IllegalStateException if an existing network differs from its specification, or a pool is exhausted; the
+     *     node is then attached to none of the networks
      */
     List<NetworkSpec> open(List<NetworkSpec> asked);
 
-    /** Does not take part any more. */
+    /** Detaches the node from a network. */
     void close(String network);
 
     /**
-     * Addresses for an endpoint, or a service's {@link Holders#ofVips VIPs}; waits, where it has none.
+     * Allocates the addresses of an endpoint, or the {@linkplain Holders#ofVips virtual IPs} of a service. Blocks only
+     * if no addresses are specified.
      *
-     * @param wanted are the endpoint's in any case, and claimed as soon as may be; empty: one of each subnet
-     * @throws IllegalStateException if nothing is free
-     * @throws IOException if nobody answers who could grant them; nothing is left behind then
+     * @param wanted static addresses, which are returned immediately and claimed in the background; or an empty list
+     *     for one address from each subnet
+     * @throws IllegalStateException if no address is free
+     * @throws IOException if the allocator does not respond; nothing remains allocated
      */
     List<IpAddress> attach(String network, String endpoint, List<IpAddress> wanted) throws IOException;
 
-    /** Why the endpoint is not to have the addresses that it was granted; empty if it is. Does not wait. */
+    /** Returns the reason why the endpoint's allocation has been revoked, or empty if it is valid. Does not block. */
     Optional<String> refusal(String network, String endpoint);
 
-    /** Addresses of endpoints that are made known by hand are not to be granted to others. */
+    /** Claims the addresses of statically configured endpoints, so that they are not allocated to others. */
     void know(String network, Map<String, List<IpAddress>> endpoints);
 
-    /** An endpoint without addresses of its own is to be attached later: what it was granted before stays its own. */
+    /** Retains the earlier allocation of an endpoint without static addresses that will be attached later. */
     default void expect(String network, String endpoint) {}
 
-    /** An endpoint is no more, or no longer known. */
+    /** Releases the addresses of an endpoint that has been removed. */
     void detach(String network, String endpoint);
 
     /**
-     * Frees what a node had that will not be back.
+     * Releases the addresses of a node that is permanently gone.
      *
-     * @return how many endpoints had it
-     * @throws IllegalStateException if the node is there
+     * @return the number of endpoints whose addresses were released
+     * @throws IllegalStateException if the node is still alive
      */
     int reclaim(String node);
 
     PoolsStatus status();
 
-    /** Whether what the node knows of its cluster is all there is to know, as far as that can be said: it has heard of the others, or is alone. */
+    /**
+     * Returns whether the node's view of the cluster is presumed complete, because it has heard from the other nodes or
+     * is alone.
+     */
     boolean knowsCluster();
 }

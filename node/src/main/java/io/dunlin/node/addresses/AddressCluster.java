@@ -9,9 +9,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 
-/** The cluster, as far as addresses are concerned. */
+/** The view of the cluster that address allocation needs. */
 public interface AddressCluster {
-    /** A node by itself. */
+    /** The view of a standalone node. */
     AddressCluster ALONE = new AddressCluster() {
         @Override
         public Collection<Row> networks() {
@@ -53,27 +53,29 @@ public interface AddressCluster {
         public void withdraw(String network) {}
     };
 
-    /** Rows of {@link NetworkRecord} of the nodes that are alive; the same object as long as nothing changed. */
+    /**
+     * Returns the {@link NetworkRecord} rows of the live nodes. The same object is returned until something changes.
+     */
     Collection<Row> networks();
 
-    /** Rows of {@code EndpointRecord} of a network, of the nodes that are alive. */
+    /** Returns the live nodes' {@code EndpointRecord} rows for a network. */
     SortedSet<Row> endpoints(Vni vni);
 
-    /** Rows of {@code ServiceRecord} of a network, of the nodes that are alive. */
+    /** Returns the live nodes' {@code ServiceRecord} rows for a network. */
     SortedSet<Row> services(Vni vni);
 
     boolean isAlive(String node);
 
-    /** Whether it said goodbye. */
+    /** Returns whether the node has left the cluster gracefully. */
     boolean hasLeft(String node);
 
-    /** How many other members are alive. */
+    /** Returns the number of other live members. */
     int others();
 
-    /** Sends a message to a node by a stream; it may be lost, or come twice. */
+    /** Sends a message to a node over a stream. The message may be lost or duplicated. */
     void send(String node, Bytes message);
 
-    /** Tells all of a network that this node takes part in. */
+    /** Announces a network that this node is attached to. */
     void announce(String network, NetworkRecord record);
 
     void withdraw(String network);

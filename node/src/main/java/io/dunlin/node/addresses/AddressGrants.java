@@ -25,18 +25,19 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The owner's side: grants addresses of this node's networks, and sees that those come back that are of no use any more. On the thread of {@link
- * AddressProtocol}.
+ * The owner's side of the allocation protocol: allocates addresses in this node's networks, and reclaims unused ones.
+ * Confined to the thread of {@link AddressProtocol}.
  *
- * <p>What a node announces is taken for granted to it. What is granted and not announced is asked after, if the node is there. If the node is gone, whether it
- * failed or was stopped, its addresses wait for it as long as {@code PoolsConfig.reclaimAfter} says, or until a subnet is full: then the endpoint that has been
- * gone longest gives up its own.
+ * <p>An address that a node announces counts as allocated to it. If an allocated address is not announced and its node
+ * is alive, the owner asks whether it is still in use. If the node has failed or stopped, its addresses are retained
+ * for {@code PoolsConfig.reclaimAfter}. A full subnet reclaims earlier, starting with the endpoint that has been gone
+ * the longest.
  */
 final class AddressGrants {
-    /** Between two looks at what is announced. */
+    /** The interval between comparisons of the allocations with the announcements. */
     static final Duration AUDIT = Duration.ofSeconds(5);
 
-    /** From the grant to the announcement. */
+    /** The time allowed between an allocation and its announcement. */
     static final Duration ATTACHING = Duration.ofSeconds(10);
 
     private final String self;
@@ -50,14 +51,14 @@ final class AddressGrants {
     private final Set<String> audited = new HashSet<>();
     private long auditedAt = AddressTimes.NEVER;
 
-    /** Has addresses, and does not announce them. */
+    /** An allocation that its holder does not announce. */
     private record Silent(String network, Holder holder, long attempt) {
         static final Comparator<Silent> ORDER = Comparator.comparing(Silent::network)
                 .thenComparing(Silent::holder)
                 .thenComparingLong(Silent::attempt);
     }
 
-    /** Sends to a node, which may be this one, when what led to it outlives a crash. */
+    /** Sends a message to a node, which may be this one, once the state that the message depends on is durable. */
     @FunctionalInterface
     interface Post {
         void send(String to, Attempt about, Content content);
@@ -80,8 +81,9 @@ final class AddressGrants {
     }
 
     /**
-     * Answers a request, or says nothing where it is not this node's to answer, or not yet: it is asked again. What was granted before is confirmed at once,
-     * so that a node that starts alone has its endpoints back. Only a new grant waits until the node would have heard of the others.
+     * Handles an allocation request. There is no response if this node is not, or not yet, entitled to allocate; the
+     * requester then retries. Existing allocations are confirmed immediately, so that a node that starts alone gets its
+     * endpoints back. Only new allocations wait until the node has had time to hear from the others.
      */
     void requested(String from, Attempt about, List<IpAddress> wanted, long now) {
         var holder = new Holder(from, about.endpoint());
@@ -106,7 +108,7 @@ final class AddressGrants {
             case Answer.Has(var addresses) -> post.send(from, about, new Content.Granted(addresses));
             case Answer.No(var reason) -> {
                 boolean isFreeSoon = wanted.isEmpty() && takeBackLongestGone(about.network());
-                String more = isFreeSoon ? "; one is free again soon" : "";
+                String more = isFreeSoon ? "; an address will be free soon" : "";
                 post.send(from, about, new Content.Refused(reason + more));
             }
             case Answer.Stale(long newest) -> post.send(from, about, new Content.Stale(newest));
@@ -115,9 +117,10 @@ final class AddressGrants {
     }
 
     /**
-     * Frees the addresses of the endpoint that has been gone longest, unless some are about to be free anyway.
+     * Releases the addresses of the endpoint that has been gone the longest, unless a quarantined address is about to
+     * become free anyway.
      *
-     * @return whether one is in quarantine now
+     * @return whether an address is now in quarantine
      */
     private boolean takeBackLongestGone(String network) {
         NetworkRecord own = ledger.own(network);
@@ -138,7 +141,7 @@ final class AddressGrants {
             silentSince.remove(silent);
             ledger.release(network, silent.holder(), silent.attempt());
             LOG.warn(
-                    "node {}: network {} is full: {} gives up its address, as it has been gone longest",
+                    "node {}: network {} is full: reclaimed the address of {}, which has been gone the longest",
                     self,
                     network,
                     silent.holder());
@@ -155,14 +158,14 @@ final class AddressGrants {
             ledger.release(about.network(), new Holder(from, about.endpoint()), about.number());
             post.send(from, about, new Content.Released());
         } else if (!self.equals(definitions.ownerOf(about.network()))) {
-            post.send(from, about, new Content.Released()); // of a network that is gone, or not ours any more
+            post.send(from, about, new Content.Released()); // the network no longer exists, or has another owner
         }
     }
 
     /**
-     * Frees at once what a node had that is not there.
+     * Immediately releases the addresses of a node that is gone.
      *
-     * @return how many endpoints had it
+     * @return the number of endpoints whose addresses were released
      */
     int reclaim(String node) {
         int freed = 0;
@@ -223,7 +226,10 @@ final class AddressGrants {
         return new Holder(node, record.reservation().isEmpty() ? endpoint : record.reservation());
     }
 
-    /** What is announced is in use, and must not be granted to another. An endpoint whose address is another's already is told to ask for it. */
+    /**
+     * Records announced addresses as allocated, so that they are not allocated again. An endpoint whose address belongs
+     * to another holder is sent a refusal, which makes it repeat its claim.
+     */
     private void take(String network, NetworkRecord own, Map<Holder, List<IpAddress>> announced) {
         virtualIps.refresh(network, own);
         announced.forEach((holder, addresses) -> {
@@ -256,7 +262,11 @@ final class AddressGrants {
             return;
         }
         if (since >= times.reclaimNanos() && ledger.release(silent.network(), holder, holding.attempt())) {
-            LOG.info("node {}: {} of network {} is free again: its node is gone", self, holder, silent.network());
+            LOG.info(
+                    "node {}: released the address of {} in network {}, because its node is gone",
+                    self,
+                    holder,
+                    silent.network());
         }
     }
 }

@@ -45,10 +45,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows to be granted: networks, its own and those of others, whose subnets and VNIs are out of circulation here; and for its
- * own networks which endpoint has which addresses. For one thread.
+ * The allocations that a node knows of. It records all known networks, whose subnets and VNIs are unavailable for new
+ * ones, and the addresses of each endpoint in the networks that this node owns. Not thread-safe.
  *
- * <p>Subnets are taken in the pools' order, VNIs as {@link VniPool} says.
+ * <p>Subnets are allocated in pool order, and VNIs as described in {@link VniPool}.
  */
 final class AddressLedger {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -61,30 +61,30 @@ final class AddressLedger {
     private final LongSupplier nanoClock;
     private final long startedNanos;
 
-    /** The time of the pools when this began. */
+    /** The time on the pools' clock when this ledger was created. */
     private final long startedMillis;
 
     private boolean isChanged;
 
-    /** @param attempt the latest that is known, {@link Attempt#number} */
+    /** @param attempt the latest known {@linkplain Attempt#number attempt number} */
     record Holding(long attempt, List<IpAddress> addresses) {}
 
-    /** What became of a request. */
+    /** The result of an allocation request. */
     sealed interface Answer {
         record Has(List<IpAddress> addresses) implements Answer {}
 
         record No(String reason) implements Answer {}
 
-        /** What is wanted was another's a moment ago. */
+        /** The requested address was released recently, and is still in quarantine. */
         record NotYet() implements Answer {}
 
-        /** A later attempt than this one is known. */
+        /** The request is older than the latest known attempt. */
         record Stale(long newest) implements Answer {}
     }
 
     /**
-     * @param wallClock in milliseconds since 1970: which network is elder
-     * @param nanoClock monotonic: how long an address waits in quarantine
+     * @param wallClock the time in milliseconds since the epoch, which determines the age of a network
+     * @param nanoClock a monotonic clock, which measures quarantine periods
      */
     AddressLedger(String self, IpamState pools, LongSupplier wallClock, LongSupplier nanoClock) {
         this.self = self;
@@ -95,14 +95,14 @@ final class AddressLedger {
         this.startedMillis = pools.latestMillis() == Long.MIN_VALUE ? wallClock.getAsLong() : pools.latestMillis();
     }
 
-    /** Whether it is not as it was when this was asked last. */
+    /** Returns whether the ledger has changed since the previous call. */
     boolean takeChanged() {
         boolean was = isChanged;
         isChanged = false;
         return was;
     }
 
-    // ------------------------------------------------------------------ networks
+    // Networks.
 
     Map<String, NetworkRecord> networks() {
         return networks;
@@ -114,10 +114,12 @@ final class AddressLedger {
         return known != null && known.owner().equals(self) ? known : null;
     }
 
-    /** Makes a network of this node, whose VNI and subnets come out of the pools unless they are given. */
+    /**
+     * Creates a network owned by this node, allocating its VNI and subnets from the pools unless they are specified.
+     */
     Result<NetworkRecord> create(NetworkSpec asked) {
         forget(asked.name());
-        networks.forEach(this::claim); // what was refused then may be free by now
+        networks.forEach(this::claim); // a claim that was refused earlier may succeed now
         long since = wallClock.getAsLong();
         Requester requester = taker(asked.name(), since);
         Vni vni = asked.vni();
@@ -146,12 +148,15 @@ final class AddressLedger {
         return new Granted<>(record);
     }
 
-    /** What is given, or another node's. */
+    /** Returns the requester for values that are specified explicitly or belong to another node's network. */
     private static Requester claimant(String network) {
         return new Requester(network);
     }
 
-    /** What comes from the pools: whoever has to choose again is to get another, and not its last one back from quarantine. */
+    /**
+     * Returns the requester for values allocated from the pools. It is unique per attempt, so that a retry gets
+     * different values instead of its previous ones from quarantine.
+     */
     private static Requester taker(String network, long sinceMillis) {
         return new Requester(network + " " + sinceMillis);
     }
@@ -164,7 +169,7 @@ final class AddressLedger {
                 .toList();
     }
 
-    /** A network that is there. What it has is out of circulation, as far as another does not have it already. */
+    /** Records an existing network, and claims its VNI and subnets unless another network has them. */
     void learn(String network, NetworkRecord record) {
         NetworkRecord before = networks.get(network);
         if (record.equals(before)) {
@@ -178,7 +183,9 @@ final class AddressLedger {
         isChanged = true;
     }
 
-    /** Refused where another has it: then it is out of circulation anyway. */
+    /**
+     * Claims a network's VNI and subnets. A refusal is ignored, because it means that the value is already unavailable.
+     */
     private void claim(String network, NetworkRecord record) {
         var _ = apply(
                 new ClaimNumber(claimant(network), NumberSpace.VNI, record.vni().value(), now()));
@@ -189,7 +196,7 @@ final class AddressLedger {
         return apply(new ClaimSubnet(network, AddressPlan.of(subnet(subnet)), now()));
     }
 
-    /** A network that is no more: all it had is free, after a quarantine. */
+    /** Removes a network. Its VNI, subnets and addresses become free after a quarantine. */
     void forget(String network) {
         NetworkRecord record = networks.get(network);
         if (record != null) {
@@ -216,28 +223,32 @@ final class AddressLedger {
         }
     }
 
-    // ------------------------------------------------------------------ addresses of own networks
+    // Addresses in the networks that this node owns.
 
-    /** Who has what of a network of this node. */
+    /** Returns the allocations in a network that this node owns. */
     Map<Holder, Holding> holdings(String network) {
         return holdings.getOrDefault(network, Map.of());
     }
 
     /**
-     * Addresses for an endpoint, in a network of this node: the same as before, if it asks again.
+     * Allocates addresses for an endpoint in a network that this node owns. A repeated request returns the same
+     * addresses.
      *
-     * @param wanted empty: one of each subnet
+     * @param wanted the addresses to claim, or an empty list for one from each subnet
      */
     Answer request(String network, Holder holder, long attempt, List<IpAddress> wanted) {
         return request(network, holder, attempt, wanted, _ -> false);
     }
 
-    /** @param isAnothers addresses that are in use, though not granted here: whoever wants any gets none of these */
+    /**
+     * @param isAnothers tests for addresses that are in use without an allocation in this ledger; automatic allocation
+     *     skips them
+     */
     Answer request(
             String network, Holder holder, long attempt, List<IpAddress> wanted, Predicate<IpAddress> isAnothers) {
         NetworkRecord record = own(network);
         if (record == null) {
-            return new Answer.No("network \"" + network + "\" is none of node " + self);
+            return new Answer.No("network \"" + network + "\" is not owned by node " + self);
         }
         Holding held = holdings(network).get(holder);
         if (held != null && attempt < held.attempt()) {
@@ -251,7 +262,7 @@ final class AddressLedger {
             return new Answer.Has(shared.addresses());
         }
         if (held != null) {
-            giveBack(record, holder, held.addresses()); // whoever says that it has others does not have these
+            giveBack(record, holder, held.addresses()); // a request for different addresses releases the old ones
             remove(network, holder);
         }
         var granted = new ArrayList<IpAddress>();
@@ -267,7 +278,10 @@ final class AddressLedger {
         return has(network, holder, attempt, granted);
     }
 
-    /** What it has. A service has the same virtual IPs whichever node tells of it, also where the one that made it is away. */
+    /**
+     * Returns the holder's allocation, or null. A service has the same virtual IPs on every node that announces it,
+     * even while the node that created it is down.
+     */
     @Nullable
     Holding known(String network, Holder holder) {
         Holding own = holdings(network).get(holder);
@@ -315,7 +329,7 @@ final class AddressLedger {
             Cidr subnet = subnetOf(record, address);
             if (subnet == null) {
                 return new Refusal.Invalid(
-                        address + " is in no subnet of network \"" + network + "\", which are " + record.subnets());
+                        address + " is not in network \"" + network + "\", whose subnets are " + record.subnets());
             }
             Refusal missing = subnetRefusal(network, record, subnet);
             if (missing != null) {
@@ -330,7 +344,10 @@ final class AddressLedger {
         return null;
     }
 
-    /** Why nothing of a subnet can be granted: another network may have been first. */
+    /**
+     * Returns the reason why no address of a subnet can be allocated, for example because another network claimed it
+     * first, or null if there is none.
+     */
     private @Nullable Refusal subnetRefusal(String network, NetworkRecord record, Cidr subnet) {
         boolean isTaken = claimSubnet(taker(network, record.sinceMillis()), subnet) instanceof Granted;
         return !isTaken && claimSubnet(claimant(network), subnet) instanceof Refused<Subnet>(Refusal why) ? why : null;
@@ -341,7 +358,7 @@ final class AddressLedger {
             for (Map.Entry<Holder, Holding> each : holdings(network).entrySet()) {
                 if (refusal instanceof Refusal.Taken
                         && each.getValue().addresses().contains(address)) {
-                    return address + " is granted to "
+                    return address + " is allocated to "
                             + Holders.text(each.getKey().name()) + " of node "
                             + each.getKey().node();
                 }
@@ -350,7 +367,9 @@ final class AddressLedger {
         return refusal.message();
     }
 
-    /** Whether it had them, and has them no more; what is said of an earlier attempt than the latest has no effect. */
+    /**
+     * Releases the holder's addresses. Returns false if it held none, or if the request belongs to an older attempt.
+     */
     boolean release(String network, Holder holder, long attempt) {
         Holding held = holdings(network).get(holder);
         NetworkRecord record = own(network);
@@ -379,9 +398,9 @@ final class AddressLedger {
         }
     }
 
-    // ------------------------------------------------------------------ figures, bytes
+    // Usage and serialization.
 
-    /** Of the pools of subnets, and of VNIs; ports are none of its affair. */
+    /** Returns the usage of the subnet pools and the VNI pool. Port pools are not managed here. */
     List<Usage> usage() {
         return pools.usage(now()).subList(0, pools.config().pools().size() + 1);
     }
@@ -394,7 +413,7 @@ final class AddressLedger {
         return LedgerFormat.encode(networks, holdings, pools.toBytes());
     }
 
-    /** Takes what was read, whose pools may be others. */
+    /** Restores stored state, which may have been written with a different pool configuration. */
     void restore(LedgerFormat.Content content, boolean isSamePools) {
         networks.putAll(content.networks());
         holdings.putAll(content.holdings());
@@ -405,7 +424,7 @@ final class AddressLedger {
         }
     }
 
-    /** Into pools that do not know of it. */
+    /** Claims a network's stored allocations in newly created pools. */
     private void claimAnew(String network, Map<Holder, Holding> ofNetwork) {
         holdings.remove(network);
         ofNetwork.forEach((holder, holding) -> {
@@ -418,8 +437,9 @@ final class AddressLedger {
     }
 
     /**
-     * The time of the pools. It goes on from what was stored, so it stands still while the node is away, when nobody grants its addresses; and it heeds no wall
-     * clock that is set, which could keep addresses in quarantine for years.
+     * Returns the time on the pools' clock. It resumes from the stored time, so it does not advance while the node is
+     * down and allocating nothing. It also ignores wall clock adjustments, which could keep addresses quarantined for
+     * years.
      */
     private long now() {
         return startedMillis + (nanoClock.getAsLong() - startedNanos) / NANOS_PER_MILLI;

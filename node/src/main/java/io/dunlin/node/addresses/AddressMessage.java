@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What nodes tell each other of addresses, as a user message of gossip:
- *
+ * A message of the address allocation protocol, sent as a gossip user message:
  * <pre>
  * mark "da" (2) │ version (1) │ kind (1) │ sender, receiver, network, endpoint: length (1), name each │ attempt (7) │ content
  * </pre>
  *
- * @param from who says that it is the sender: any member of the cluster could, all of which could as well announce the addresses
- * @param to whom it is for
- * @param about the attachment it is about, which is the requester's
+ * @param from the claimed sender. Any cluster member could forge it, but could equally well announce the addresses
+ *     itself
+ * @param to the recipient
+ * @param about the requester's attempt that the message refers to
  */
 record AddressMessage(String from, String to, Attempt about, Content content) {
     private static final int MARK = 0x6461;
@@ -26,41 +26,45 @@ record AddressMessage(String from, String to, Attempt about, Content content) {
     private static final int MAX_ADDRESSES = 2;
     private static final int MAX_TEXT = 1 + 255;
 
-    /** Four names, and a reason. */
+    /** The maximum encoded length: the fixed fields, four names and a reason. */
     private static final int MAX_LENGTH = 4 + 5 * MAX_TEXT + ATTEMPT_BYTES;
 
     /**
-     * One try of a node to attach an endpoint. What is said of an earlier one has no effect on a later one, however late it comes.
+     * One attempt of a node to attach an endpoint. A message about an earlier attempt never affects a later one,
+     * however late it arrives.
      *
-     * @param number greater than that of any attempt of the node before
+     * @param number a number greater than that of all earlier attempts of the node
      */
     record Attempt(String network, String endpoint, long number) {
-        /** For an attachment that was seen, and not asked for. */
+        /** The number for an attachment that was learned from an announcement rather than requested. */
         static final long SEEN = 0;
 
-        /** Greater than any clock that a node can begin with makes. */
+        /** The largest number, which exceeds any initial value that a node derives from its clock. */
         static final long LAST = (1L << 8 * ATTEMPT_BYTES) - 1;
     }
 
     sealed interface Content {
         /**
-         * To the owner.
+         * Asks the owner to allocate addresses.
          *
-         * @param wanted empty: any
+         * @param wanted the addresses to claim, or an empty list for any
          */
         record Request(List<IpAddress> wanted) implements Content {}
 
-        /** To the owner. */
+        /** Asks the owner to release the addresses. */
         record Release() implements Content {}
 
-        /** From the owner, also unasked, to hear whether they are still in use: who does not use them releases them. */
+        /**
+         * Confirms an allocation. The owner also sends it unsolicited to check that the addresses are still in use, and
+         * a node that does not use them responds with a release.
+         */
         record Granted(List<IpAddress> addresses) implements Content {}
 
         record Refused(String reason) implements Content {}
 
         record Released() implements Content {}
 
-        /** A later attempt is known: the requester's clock was set back. */
+        /** Reports that the owner knows a later attempt, which happens if the requester's clock was set back. */
         record Stale(long newest) implements Content {}
     }
 
@@ -84,7 +88,7 @@ record AddressMessage(String from, String to, Attempt about, Content content) {
         return out.bytes();
     }
 
-    /** Append only. */
+    /** Returns the type number on the wire. Numbers may only be appended. */
     private int kind() {
         return switch (content) {
             case Content.Request _ -> 1;
@@ -96,12 +100,15 @@ record AddressMessage(String from, String to, Attempt about, Content content) {
         };
     }
 
-    /** Whether it says that it is such a message, and is no longer than one: thousands may wait for their turn. */
+    /**
+     * Returns whether the bytes have this message's marker and a valid length. The length is checked early, because
+     * thousands of messages may be queued.
+     */
     static boolean isOne(Bytes message) {
         return message.length() <= MAX_LENGTH && new RecordReader(message).number(2) == MARK;
     }
 
-    /** Empty if these bytes are no such message. */
+    /** Decodes a message, or returns empty if the bytes are malformed. */
     static Optional<AddressMessage> decode(Bytes message) {
         var in = new RecordReader(message);
         if (in.number(2) != MARK || in.number(1) != VERSION) {

@@ -15,12 +15,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How nodes agree on networks and addresses without managers: each network has an owner, which grants its addresses. For one thread, which may wait
- * for a disk. Nothing leaves this, no answer, no announcement and no result, before the ledger that it follows from is kept.
- * While the disk is full, what the state file already has is still confirmed, and nothing new is granted.
+ * The protocol by which nodes without managers agree on networks and addresses. Each network has an owner, which
+ * allocates its addresses. No response, announcement or result is released before the ledger state that it depends on
+ * is durable. While the disk is full, allocations already in the state file are still confirmed, but no new ones are
+ * made. Confined to one thread, which may block on disk I/O.
  */
 final class AddressProtocol {
-    /** What waits for the disk; beyond, messages are lost, as on their way. */
+    /**
+     * The maximum number of effects waiting for the disk. Beyond it, incoming messages are dropped as if they had been
+     * lost in transit.
+     */
     static final int MAX_WAITING = 65_536;
 
     private final String self;
@@ -35,13 +39,13 @@ final class AddressProtocol {
     private final Outbox outbox = new Outbox();
     private boolean isBehind;
 
-    /** What the state file has while it is behind the ledger; null until a write fails. */
+    /** The contents of the state file while it lags behind the ledger; null until a write fails. */
     private @Nullable StoredGrants stored;
 
-    /** As of the last tick; for any thread. */
+    /** The conflicting networks as of the last tick. Read by any thread. */
     private volatile Map<String, String> conflicts = Map.of();
 
-    /** As of the last tick; for any thread. */
+    /** Whether the view of the cluster was complete at the last tick. Read by any thread. */
     private volatile boolean knowsCluster;
 
     AddressProtocol(
@@ -87,7 +91,9 @@ final class AddressProtocol {
         requests.attach(network, endpoint, wanted, isQuiet, outcome -> handOut(outcome, done), now());
     }
 
-    /** That there is none is said at once: it may be the disk that does not answer. */
+    /**
+     * Delivers the result of a request. A failure is delivered immediately, because its cause may be the disk itself.
+     */
     private void handOut(AddressRequests.Outcome outcome, Consumer<AddressRequests.Outcome> done) {
         if (outcome instanceof AddressRequests.Outcome.Has) {
             outbox.add(() -> done.accept(outcome));
@@ -100,7 +106,7 @@ final class AddressProtocol {
         requests.detach(network, endpoint, now());
     }
 
-    /** See {@link AddressAuthority#refusal}. Any thread. */
+    /** Implements {@link AddressAuthority#refusal}. Thread-safe. */
     Optional<String> refusal(String network, String endpoint) {
         return requests.refusal(network, endpoint);
     }
@@ -113,7 +119,7 @@ final class AddressProtocol {
         return ledger;
     }
 
-    /** A user message came; those that are none of ours are passed over. */
+    /** Handles a gossip user message, ignoring those of other protocols or for other nodes. */
     void heard(Bytes message) {
         if (outbox.size() < MAX_WAITING) {
             AddressMessage.decode(message)
@@ -157,17 +163,20 @@ final class AddressProtocol {
         knowsCluster = definitions.isAware(now());
     }
 
-    /** Whether what is known of the cluster is all there is to know, as far as can be said. Any thread. */
+    /** Returns whether the node's view of the cluster is presumed complete. Thread-safe. */
     boolean knowsCluster() {
         return knowsCluster;
     }
 
-    /** Networks that are not to get further endpoints, and why. Any thread. */
+    /** Returns the networks that must not get new endpoints, with the reason for each. Thread-safe. */
     Map<String, String> conflicts() {
         return conflicts;
     }
 
-    /** Keeps what changed, and then does what waited for that. After each of the above, or after some of them. */
+    /**
+     * Persists any changes, and then runs the effects that were waiting for them. Must be called after each operation
+     * or batch of operations.
+     */
     void settle() {
         boolean hasRun = true;
         while (hasRun) {
@@ -180,7 +189,7 @@ final class AddressProtocol {
             try {
                 stored = StoredGrants.read(store);
             } catch (IOException e) {
-                errors.record("the state of address pools cannot be read back", e);
+                errors.record("cannot read the state file of the address pools", e);
                 return StoredGrants.NONE;
             }
         }
@@ -195,7 +204,7 @@ final class AddressProtocol {
                 isBehind = false;
                 stored = null;
             } catch (IOException e) {
-                errors.record("granted addresses are not kept for the next start", e); // tried again at the next tick
+                errors.record("cannot save the allocated addresses", e); // retried on the next tick
             }
         }
         return !isBehind;

@@ -16,14 +16,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requester's side: asks the owners of networks for the addresses of this node's endpoints, tells them of those that were chosen by hand, and
- * gives back what is not used any more. Each is said again until it is answered. On the thread of {@link AddressProtocol}.
+ * The requester's side of the allocation protocol. It requests addresses for this node's endpoints from the network
+ * owners, claims static addresses, and releases unused ones. Each message is retransmitted until it is answered.
+ * Confined to the thread of {@link AddressProtocol}.
  */
 final class AddressRequests {
     static final Duration FIRST_PAUSE = Duration.ofMillis(500);
     static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
 
-    /** After that the owner frees by itself what it hears nothing of. */
+    /** How long a release is retried. After that, reclaiming the unannounced addresses is left to the owner. */
     static final Duration RELEASING = Duration.ofMinutes(5);
 
     private final String self;
@@ -31,7 +32,7 @@ final class AddressRequests {
     private final AddressTimes times;
     private final Post post;
     private final Map<Key, Attachment> attachments = new LinkedHashMap<>();
-    /** Why addresses that were granted are another's now. */
+    /** The reasons why allocations have been revoked. */
     private final Map<Key, String> refusals = new ConcurrentHashMap<>();
 
     private long latest;
@@ -39,12 +40,12 @@ final class AddressRequests {
     private record Key(String network, String endpoint) {}
 
     private enum State {
-        /** Waits for addresses. */
+        /** Waiting for an allocation. */
         ASKING,
-        /** Has addresses that the owner did not confirm. */
+        /** Using addresses that the owner has not confirmed. */
         CLAIMING,
         HELD,
-        /** Has none any more, which the owner did not confirm. */
+        /** Waiting for the owner to confirm a release. */
         RELEASING
     }
 
@@ -85,7 +86,7 @@ final class AddressRequests {
         }
     }
 
-    /** What became of an attachment. */
+    /** The result of an allocation request. */
     sealed interface Outcome {
         record Has(List<IpAddress> addresses) implements Outcome {}
 
@@ -94,7 +95,9 @@ final class AddressRequests {
         record Unanswered(String reason) implements Outcome {}
     }
 
-    /** @param firstAttempt greater than any before, of this life and earlier ones, as far as the clock goes */
+    /**
+     * @param firstAttempt the initial attempt number, which exceeds those of earlier runs unless the clock was set back
+     */
     AddressRequests(String self, NetworkDefinitions definitions, AddressTimes times, Post post, long firstAttempt) {
         this.self = self;
         this.definitions = definitions;
@@ -103,7 +106,10 @@ final class AddressRequests {
         this.latest = firstAttempt;
     }
 
-    /** @param isQuiet nobody needs to know if another has the addresses: they are of an endpoint that is none of ours */
+    /**
+     * @param isQuiet whether to suppress the warning about a conflict, because the addresses do not belong to a local
+     *     endpoint
+     */
     void attach(
             String network,
             String endpoint,
@@ -132,7 +138,7 @@ final class AddressRequests {
         }
     }
 
-    /** See {@link AddressAuthority#refusal}. Any thread. */
+    /** Implements {@link AddressAuthority#refusal}. Thread-safe. */
     Optional<String> refusal(String network, String endpoint) {
         return Optional.ofNullable(refusals.get(new Key(network, endpoint)));
     }
@@ -144,7 +150,7 @@ final class AddressRequests {
         proceed(attachment, now);
     }
 
-    /** The node does not take part in the network any more, and knows no owner soon. */
+    /** Releases all addresses in a network that the node is leaving, while its owner is still known. */
     void closing(String network, long now) {
         for (Attachment attachment : List.copyOf(attachments.values())) {
             if (attachment.network.equals(network)) {
@@ -165,7 +171,7 @@ final class AddressRequests {
             owner = attachment.confirmedBy;
         }
         if (attachment.state == State.HELD && owner != null && !owner.equals(attachment.confirmedBy)) {
-            attachment.become(State.CLAIMING, now); // the network has another owner than it had
+            attachment.become(State.CLAIMING, now); // the network has a new owner
         }
         if (attachment.state == State.HELD) {
             return;
@@ -176,7 +182,7 @@ final class AddressRequests {
         }
         if (owner != null && now - attachment.nextAt >= 0) {
             attachment.nextAt = now + attachment.pause;
-            if (!owner.equals(self)) { // to ask itself costs nothing, and it may answer any moment
+            if (!owner.equals(self)) { // no backoff for local requests, which are free and may succeed at any moment
                 attachment.pause = Math.min(2 * attachment.pause, LONGEST_PAUSE.toNanos());
             }
             post.send(
@@ -195,12 +201,12 @@ final class AddressRequests {
             attachments.remove(new Key(attachment.network, attachment.endpoint), attachment);
             return;
         }
-        release(attachment, now); // it may have granted something meanwhile
+        release(attachment, now); // the owner may have allocated addresses in the meantime
         String reason = self.equals(owner)
-                ? "this node grants the addresses of network \"" + attachment.network
-                        + "\", and cannot write down which: its log says why, such as a full disk"
+                ? "this node allocates the addresses of network \"" + attachment.network
+                        + "\" but cannot save them: see its log for the cause, such as a full disk"
                 : "node " + owner + ", which owns network \"" + attachment.network
-                        + "\" and grants its addresses, did not answer: start it, or give the endpoint addresses";
+                        + "\" and allocates its addresses, did not answer: start it, or give the endpoint static addresses";
         attachment.done.accept(new Outcome.Unanswered(reason));
     }
 
@@ -209,12 +215,13 @@ final class AddressRequests {
         Attachment attachment = attachments.get(key);
         if (attachment == null) {
             if (content instanceof Content.Granted) {
-                post.send(from, about, new Content.Release()); // nobody has it here
+                post.send(from, about, new Content.Release()); // no local endpoint uses the addresses
             }
             return;
         }
         if (about.number() == Attempt.SEEN && content instanceof Content.Refused && attachment.state == State.HELD) {
-            attachment.become(State.CLAIMING, now); // what it announces is another's by now, its owner says
+            // the owner reports that the announced address belongs to another holder
+            attachment.become(State.CLAIMING, now);
             proceed(attachment, now);
         }
         if (attachment.number != about.number()) {
@@ -240,7 +247,7 @@ final class AddressRequests {
 
     private void granted(Attachment attachment, String from, List<IpAddress> addresses, long now) {
         if (!from.equals(definitions.ownerOf(attachment.network))) {
-            return; // its owner by now is asked anew
+            return; // the request is repeated to the current owner
         }
         switch (attachment.state) {
             case ASKING -> {
@@ -260,7 +267,7 @@ final class AddressRequests {
 
     private void refused(Attachment attachment, Key key, String from, String reason) {
         if (!from.equals(definitions.ownerOf(attachment.network))) {
-            return; // as above: nobody else can refuse
+            return; // only the current owner can refuse
         }
         if (attachment.state == State.ASKING) {
             attachments.remove(key);
@@ -276,7 +283,7 @@ final class AddressRequests {
         if (!attachment.isRefusalSaid) {
             attachment.isRefusalSaid = true;
             LOG.warn(
-                    "node {}: {} of network {} has an address that its owner {} refuses: {}",
+                    "node {}: {} of network {} has an address that the network's owner {} rejects: {}",
                     self,
                     Holders.text(attachment.endpoint),
                     attachment.network,

@@ -6,25 +6,32 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long things take, in nanoseconds.
+ * The timing parameters of address allocation, in nanoseconds.
  *
  * @param startedAt when the node started
- * @param isAlone there is no cluster
- * @param hasSeeds there are members to join through
- * @param settleNanos in which news reaches all members: who has heard nothing by then is taken to be alone with it
- * @param patienceNanos in which a request fails
- * @param reclaimNanos after which what belongs to a failed node is free
+ * @param isAlone whether the node runs without gossip
+ * @param hasSeeds whether members to join are configured
+ * @param settleNanos the time for an announcement to reach all members. If no conflict is reported by then, there is
+ *     assumed to be none
+ * @param patienceNanos the timeout of a request
+ * @param reclaimNanos the time after which the allocations of a failed node are released
  */
 record AddressTimes(
         long startedAt, boolean isAlone, boolean hasSeeds, long settleNanos, long patienceNanos, long reclaimNanos) {
     static final long NEVER = Long.MIN_VALUE;
 
-    /** With fan-out 3 each round reaches four times as many: a thousand members in five. */
+    /**
+     * The number of gossip rounds to wait. With a fan-out of 3, each round quadruples the reach, so five rounds reach a
+     * thousand members.
+     */
     private static final int ROUNDS = 5;
 
     private static final Duration SLOW_DISK = Duration.ofSeconds(10);
 
-    /** Than which no decision takes longer: to hear of the others, to find two networks taken, and to ask in vain. */
+    /**
+     * Returns an upper bound for any operation. It allows for discovering the cluster, two network conflicts and a
+     * request that times out.
+     */
     Duration longest() {
         return Duration.ofNanos(2 * patienceNanos + 10 * settleNanos).plus(SLOW_DISK);
     }

@@ -34,20 +34,26 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** An {@link AddressProtocol} on a thread of its own, which may wait for a disk, and whoever waits for its answers. */
+/**
+ * Runs an {@link AddressProtocol} on a dedicated thread, which may block on disk I/O, and gives callers a blocking
+ * interface to it.
+ */
 public final class GossipedAddresses implements AddressAuthority {
     private static final Duration TICK = Duration.ofMillis(250);
 
-    /** For a disk to take what is being written when the node is closed. */
+    /** How long to wait for a pending write when the node is closed. */
     private static final Duration LAST_WRITE = Duration.ofSeconds(5);
 
-    /** An attempt's number begins with the milliseconds of the clock, and has room behind for a million each second. */
+    /**
+     * The initial attempt number is the wall clock's milliseconds shifted by this many bits, which allows for a million
+     * attempts per second.
+     */
     private static final int MILLIS_SHIFT = 10;
 
     private final String self;
     private final AddressCluster cluster;
     private final AddressProtocol protocol;
-    /** For an answer: more than whatever is decided on takes, with a disk that works. */
+    /** How long a caller waits for a result. No operation takes this long while the disk works. */
     private final Duration limit;
 
     private final Agent<Bytes> agent;
@@ -64,10 +70,10 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     /**
-     * Begins, with what was granted before.
+     * Starts the protocol with the stored allocations.
      *
-     * @throws IllegalArgumentException if the pools cannot be
-     * @throws IOException if there is a state file that cannot be used, and why
+     * @throws IllegalArgumentException if the pool configuration is invalid
+     * @throws IOException if the state file exists but is unusable
      */
     public static GossipedAddresses start(
             NodeConfig config,
@@ -104,17 +110,17 @@ public final class GossipedAddresses implements AddressAuthority {
         return started;
     }
 
-    /** The node's own address on the underlay is none of the overlay's. */
+    /** Returns the configured pools without the node's own underlay address. */
     private static IpamConfig ranges(PoolsConfig pools, IpAddress dataPath) {
         return pools.ranges().exclude(Subnet.parse(new Cidr(dataPath, dataPath.bits()).toString()));
     }
 
-    /** As it was kept; in pools of today. */
+    /** Loads the stored ledger into the currently configured pools. */
     static AddressLedger ledger(
             String self, IpamConfig ranges, LedgerStore store, LongSupplier wallClock, LongSupplier nanoClock)
             throws IOException {
         UsageListener listener = (percent, usage) ->
-                LOG.warn("node {}: {} % of {} are granted or in quarantine: {}", self, percent, usage.pool(), usage);
+                LOG.warn("node {}: {} % of {} are allocated or in quarantine: {}", self, percent, usage.pool(), usage);
         Optional<byte[]> kept = store.read();
         if (kept.isEmpty()) {
             IpamState pools = IpamState.of(ranges, listener).orElseThrow();
@@ -138,14 +144,14 @@ public final class GossipedAddresses implements AddressAuthority {
         return ledger;
     }
 
-    /** A user message came; those that are none of ours are passed over. Any thread. */
+    /** Handles a gossip user message, ignoring those of other protocols. Thread-safe. */
     public void heard(Bytes message) {
         if (AddressMessage.isOne(message)) {
             agent.hear(message);
         }
     }
 
-    /** Runs on the thread; the answer is what it hands to its consumer. */
+    /** Runs an operation on the protocol's thread, and waits for the result that it passes to its consumer. */
     private <T> T ask(String what, Consumer<Consumer<T>> question) {
         return await(what, begin(question));
     }
@@ -166,20 +172,20 @@ public final class GossipedAddresses implements AddressAuthority {
         return answer;
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // a future equals itself alone, as is meant
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
     private <T> T await(String what, CompletableFuture<T> answer) {
         try {
             return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new IllegalStateException(
-                    "node \"" + self + "\" did not decide on " + what + " within " + limit
-                            + ": it cannot write its state file (\"failures\" in its stats)",
+                    "node \"" + self + "\" did not finish the request for " + what + " within " + limit
+                            + ": it cannot write its state file (see \"failures\" in its stats)",
                     e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while it waited for " + what, e);
+            throw new IllegalStateException("interrupted while waiting for " + what, e);
         } finally {
             waiting.remove(answer);
         }
@@ -190,7 +196,7 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     @Override
-    @SuppressWarnings("CollectionUndefinedEquality") // a future equals itself alone, as is meant
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
     public List<NetworkSpec> open(List<NetworkSpec> asked) {
         List<CompletableFuture<NetworkDefinitions.Outcome>> answers = asked.stream()
                 .map(each -> this.<NetworkDefinitions.Outcome>begin(done -> protocol.open(each, done)))
@@ -208,7 +214,7 @@ public final class GossipedAddresses implements AddressAuthority {
             return opened;
         } catch (RuntimeException e) {
             waiting.removeAll(answers);
-            asked.forEach(each -> close(each.name())); // nobody waits for them any more
+            asked.forEach(each -> close(each.name())); // cancel the requests that are still pending
             throw e;
         }
     }
@@ -222,7 +228,7 @@ public final class GossipedAddresses implements AddressAuthority {
     public List<IpAddress> attach(String network, String endpoint, List<IpAddress> wanted) throws IOException {
         String conflict = protocol.conflicts().get(network);
         if (conflict != null) {
-            throw new IllegalStateException("network \"" + network + "\" gets no further endpoint: " + conflict);
+            throw new IllegalStateException("network \"" + network + "\" cannot accept new endpoints: " + conflict);
         }
         if (!wanted.isEmpty()) {
             agent.execute(() -> protocol.attach(network, endpoint, wanted, false, _ -> {}));
@@ -234,7 +240,7 @@ public final class GossipedAddresses implements AddressAuthority {
                     "an address for " + Holders.text(endpoint),
                     done -> protocol.attach(network, endpoint, wanted, false, done));
         } catch (RuntimeException e) {
-            detach(network, endpoint); // nobody waits for it any more
+            detach(network, endpoint); // cancel the pending request
             throw e;
         }
         return switch (outcome) {
@@ -265,8 +271,8 @@ public final class GossipedAddresses implements AddressAuthority {
     @Override
     public int reclaim(String node) {
         if (node.equals(self) || cluster.isAlive(node)) {
-            throw new IllegalStateException("node \"" + node
-                    + "\" is there, and has its addresses: only those of a node that is gone can be taken");
+            throw new IllegalStateException(
+                    "node \"" + node + "\" is still alive: only the addresses of a node that is gone can be reclaimed");
         }
         return this.<Integer>ask("node \"" + node + "\"", done -> done.accept(protocol.reclaim(node)));
     }
@@ -301,8 +307,8 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     /**
-     * Ends its thread. What the node had stays granted to it until the networks' owners find that it is gone. Not under the node's lock, for which
-     * the thread may wait.
+     * Stops the protocol's thread. The node's addresses stay allocated until the network owners reclaim them. The
+     * caller must not hold the node's lock, because the thread may be waiting for it.
      */
     public void stop() {
         agent.finish(LAST_WRITE);

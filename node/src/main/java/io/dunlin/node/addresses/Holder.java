@@ -3,9 +3,9 @@ package io.dunlin.node.addresses;
 import io.dunlin.ipam.Requester;
 
 /**
- * An endpoint or a service of a node, which may have addresses.
+ * An endpoint or service on a node, to which addresses can be allocated.
  *
- * @param name of an endpoint of the node, or of a service that it tells of: {@link Holders#isHolder}
+ * @param name the name of an endpoint of the node, or of a service that it announces; see {@link Holders#isHolder}
  */
 record Holder(String node, String name) implements Comparable<Holder> {
     Requester requester() {

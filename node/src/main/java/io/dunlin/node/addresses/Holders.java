@@ -2,9 +2,12 @@ package io.dunlin.node.addresses;
 
 import io.dunlin.lb.LegalName;
 
-/** The names that addresses are granted to: an endpoint's own, or for the virtual IPs of a service the one that {@link #ofVips} gives. */
+/**
+ * The names to which addresses are allocated. An endpoint uses its own name, and the virtual IPs of a service use the
+ * name returned by {@link #ofVips}.
+ */
 public final class Holders {
-    /** Stands before the name of a service. No endpoint can be called so. */
+    /** The prefix for service names, which cannot occur in an endpoint's name. */
     private static final String VIP = "vip:";
 
     private Holders() {}
@@ -21,7 +24,7 @@ public final class Holders {
         return LegalName.isLegal(name.startsWith(VIP) ? name.substring(VIP.length()) : name);
     }
 
-    /** For people: {@code endpoint "web.1"}, {@code service "web"}. */
+    /** Describes a holder for messages, for example {@code endpoint "web.1"} or {@code service "web"}. */
     public static String text(String holder) {
         return holder.startsWith(VIP)
                 ? "service \"" + holder.substring(VIP.length()) + "\""

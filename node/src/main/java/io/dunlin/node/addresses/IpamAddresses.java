@@ -5,7 +5,10 @@ import io.dunlin.ipam.Subnet;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 
-/** Addresses and subnets as the pools have them, and as the data path does: the same 128 bits in modules that do not know each other. */
+/**
+ * Converts addresses and subnets between the types of the IPAM module and those of the data path. The two modules are
+ * independent, but use the same 128-bit representation.
+ */
 public final class IpamAddresses {
     private IpamAddresses() {}
 

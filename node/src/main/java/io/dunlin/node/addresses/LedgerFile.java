@@ -5,15 +5,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Keeps the ledger in a {@link PrivateFile}. */
+/** Stores the ledger in a {@link PrivateFile}. */
 final class LedgerFile implements LedgerStore {
-    /** Of half a million endpoints. What is read takes up to thirteen times as much memory ({@code LedgerMemoryTest}), 800 MiB. */
+    /**
+     * The maximum file size, enough for half a million endpoints. Reading it takes up to thirteen times as much memory,
+     * or 800 MiB ({@code LedgerMemoryTest}).
+     */
     static final int MAX_LENGTH = 1 << 26;
 
     private final Path path;
     private final PrivateFile file;
 
-    /** @param path in a directory that is there, and that only the node's user can write to */
+    /** @param path the file, in an existing directory that only the node's user can write to */
     LedgerFile(Path path) {
         this.path = path.toAbsolutePath();
         this.file = new PrivateFile(path, MAX_LENGTH);
@@ -27,8 +30,8 @@ final class LedgerFile implements LedgerStore {
     @Override
     public void write(byte[] content) throws IOException {
         if (content.length > MAX_LENGTH) {
-            throw new IOException(content.length + " bytes are granted, more than the " + MAX_LENGTH + " that " + path
-                    + " may have: give networks other owners");
+            throw new IOException(content.length + " bytes of allocations exceed the limit of " + MAX_LENGTH + " for "
+                    + path + ": let other nodes own some of the networks");
         }
         file.write(content);
     }

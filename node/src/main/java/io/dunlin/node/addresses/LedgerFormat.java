@@ -23,18 +23,17 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * An {@link AddressLedger} as bytes. Numbers are in network order, a text is its length in one byte and its UTF-8.
- *
+ * The file format of an {@link AddressLedger}. Numbers are big-endian. A string is a one-byte length followed by UTF-8.
  * <pre>
  * "DUNLINAL" │ version (1)
  * networks: count (4), each: name, length (2), {@link NetworkRecord}
- * networks with holdings, of those before: count (4), each:
+ * those of the networks that have allocations: count (4), each:
  *     name, count (4), each: node, endpoint, attempt (8), addresses: count (1), each 16
  * pools: length (4), {@link io.dunlin.ipam.IpamState#toBytes}
- * CRC-32C of all that (4)
+ * CRC-32C of all preceding bytes (4)
  * </pre>
  *
- * <p>The sum is there to tell a torn file, not a forged one.
+ * <p>The checksum detects torn writes, not tampering.
  */
 final class LedgerFormat {
     private static final byte[] MAGIC = "DUNLINAL".getBytes(US_ASCII);
@@ -47,10 +46,10 @@ final class LedgerFormat {
     private LedgerFormat() {}
 
     /**
-     * What was read.
+     * The decoded contents of a file.
      *
-     * @param holdings of networks of which there are any; the maps are the reader's
-     * @param pools to be read in their turn
+     * @param holdings the allocations of each network that has any; the caller owns the maps
+     * @param pools the state of the pools, still encoded
      */
     record Content(Map<String, NetworkRecord> networks, Map<String, Map<Holder, Holding>> holdings, Bytes pools) {}
 
@@ -79,7 +78,7 @@ final class LedgerFormat {
             out.write(pools);
             out.writeInt(sum(bytes.toByteArray(), bytes.size()));
         } catch (IOException e) {
-            throw new UncheckedIOException("an array takes all", e);
+            throw new UncheckedIOException("writing to a byte array cannot fail", e);
         }
         return bytes.toByteArray();
     }
@@ -101,22 +100,22 @@ final class LedgerFormat {
         out.write(utf8);
     }
 
-    /** @throws IOException if these bytes are nothing of the kind, and why */
+    /** @throws IOException if the bytes are not a valid ledger */
     static Content decode(byte[] bytes) throws IOException {
         if (bytes.length < MAGIC.length + 1 + SUM || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-            throw new IOException("no record of granted addresses: it begins with something else");
+            throw new IOException("not an address allocation file: wrong magic number");
         }
         if (bytes[MAGIC.length] != VERSION) {
-            throw new IOException("version " + (bytes[MAGIC.length] & 0xff) + " is not known, " + VERSION + " is");
+            throw new IOException("unsupported version " + (bytes[MAGIC.length] & 0xff) + ": expected " + VERSION);
         }
         int end = bytes.length - SUM;
         if (ByteBuffer.wrap(bytes).getInt(end) != sum(bytes, end)) {
-            throw new IOException("torn or damaged: its sum is wrong");
+            throw new IOException("truncated or damaged: checksum mismatch");
         }
         try {
             return read(ByteBuffer.wrap(bytes, MAGIC.length + 1, end - MAGIC.length - 1));
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            throw new IOException("malformed, though its sum is right: " + e, e);
+            throw new IOException("malformed despite a valid checksum: " + e, e);
         }
     }
 
@@ -130,14 +129,14 @@ final class LedgerFormat {
             networks.put(
                     name,
                     NetworkRecord.decode(Bytes.wrap(record))
-                            .orElseThrow(() -> new IllegalArgumentException("network " + name + " is none")));
+                            .orElseThrow(() -> new IllegalArgumentException("invalid record for network " + name)));
         }
         var holdings = new TreeMap<String, Map<Holder, Holding>>();
         int withHoldings = count(in, LEAST_NETWORK);
         for (int i = 0; i < withHoldings; i++) {
             String name = name(in);
             if (!networks.containsKey(name)) {
-                throw new IllegalArgumentException("addresses of network " + name + ", which is none");
+                throw new IllegalArgumentException("addresses for unknown network " + name);
             }
             var ofNetwork = new TreeMap<Holder, Holding>();
             int held = count(in, LEAST_HOLDING);
@@ -152,7 +151,7 @@ final class LedgerFormat {
         var pools = new byte[count(in, 1)];
         in.get(pools);
         if (in.hasRemaining()) {
-            throw new IllegalArgumentException(in.remaining() + " bytes too many");
+            throw new IllegalArgumentException(in.remaining() + " trailing bytes");
         }
         return new Content(networks, holdings, Bytes.wrap(pools));
     }
@@ -161,7 +160,7 @@ final class LedgerFormat {
         long attempt = in.getLong();
         int count = in.get() & 0xff;
         if (attempt < 0 || count > in.remaining() / ADDRESS) {
-            throw new IllegalArgumentException(count + " addresses of attempt " + attempt);
+            throw new IllegalArgumentException(count + " addresses for attempt " + attempt);
         }
         List<IpAddress> addresses = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -179,16 +178,19 @@ final class LedgerFormat {
         in.get(utf8);
         var name = new String(utf8, UTF_8);
         if (!isName.test(name)) {
-            throw new IllegalArgumentException("a name that is none");
+            throw new IllegalArgumentException("invalid name");
         }
         return name;
     }
 
-    /** Of things of which each takes at least so many bytes: no more is believed than there can be. */
+    /**
+     * Reads a count of entries of at least {@code bytesEach} bytes, and rejects it if the remaining input is too short
+     * for them.
+     */
     private static int count(ByteBuffer in, int bytesEach) {
         int count = in.getInt();
         if (count < 0 || count > in.remaining() / bytesEach) {
-            throw new IllegalArgumentException(count + " things in " + in.remaining() + " bytes");
+            throw new IllegalArgumentException(count + " entries do not fit in " + in.remaining() + " bytes");
         }
         return count;
     }

@@ -3,9 +3,9 @@ package io.dunlin.node.addresses;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Where a node keeps its {@link AddressLedger} from one start to the next. */
+/** Stores a node's {@link AddressLedger} across restarts. */
 interface LedgerStore {
-    /** In memory alone: nothing is kept. */
+    /** A store that persists nothing. */
     LedgerStore NONE = new LedgerStore() {
         @Override
         public Optional<byte[]> read() {
@@ -17,12 +17,12 @@ interface LedgerStore {
     };
 
     /**
-     * What was written last; empty if nothing ever was.
+     * Returns the most recently written content, or empty if nothing has been written.
      *
-     * @throws IOException if it is not to be used, and why
+     * @throws IOException if the stored content is unusable
      */
     Optional<byte[]> read() throws IOException;
 
-    /** When it returns, no failure of power brings back what was there before. */
+    /** Replaces the content. When this method returns, the new content survives a power failure. */
     void write(byte[] content) throws IOException;
 }

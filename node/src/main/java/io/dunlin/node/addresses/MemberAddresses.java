@@ -13,7 +13,7 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.Collection;
 import java.util.SortedSet;
 
-/** The cluster that a {@link ClusterMember} is part of, as far as addresses are concerned. */
+/** An {@link AddressCluster} backed by the gossip tables of a {@link ClusterMember}. */
 public final class MemberAddresses implements AddressCluster {
     private final ClusterMember member;
     private final Table networks;
@@ -48,7 +48,7 @@ public final class MemberAddresses implements AddressCluster {
         return table.rows().subSet(bound(RowKey.first(vni)), bound(RowKey.behind(vni)));
     }
 
-    /** Stands before all rows of the key. */
+    /** Returns a search bound that sorts before all rows with the given key. */
     private static Row bound(String key) {
         return new Row("", key, Bytes.EMPTY, "", -1, 0);
     }

@@ -21,13 +21,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which networks there are, and what they are. On the thread of {@link AddressProtocol}.
+ * Resolves the definitions of networks: their VNI, subnets and owner. Confined to the thread of
+ * {@link AddressProtocol}.
  *
- * <p>A network that lacks something is looked for among those that others tell of. If nobody does, the node makes one, tells of it, and listens
- * for a while before it uses it, as hosts do with addresses (RFC 5227): who finds that an elder network has its VNI, its subnet or its name
- * takes another, or joins. Those that could not hear each other then find out later, and say so: the younger one is to be made anew.
+ * <p>An incomplete specification is looked up among the networks that other nodes announce. If there is none, the node
+ * creates a tentative network, announces it, and waits for conflicts before using it, as in address conflict detection
+ * (RFC 5227). If an older network has the same VNI or subnet, the node picks another; if it has the same name, the node
+ * joins it. Conflicts that arise during a partition are detected and reported afterwards, and the newer network must
+ * then be recreated.
  *
- * <p>A network that is given in full is there at once. If others tell of the same, the eldest's owner owns it.
+ * <p>A complete specification takes effect immediately. If other nodes announce the same network, the owner of the
+ * oldest record owns it.
  */
 final class NetworkDefinitions {
     private final String self;
@@ -45,7 +49,7 @@ final class NetworkDefinitions {
     private @Nullable Collection<Row> seen;
     private long joinedAt = AddressTimes.NEVER;
 
-    /** How an opening ended. */
+    /** The result of opening a network. */
     sealed interface Outcome {
         record Opened(NetworkRecord record) implements Outcome {}
 
@@ -67,7 +71,7 @@ final class NetworkDefinitions {
         }
     }
 
-    /** @param isVniGiven by a person, who then is to know */
+    /** @param isVniGiven whether the user specified the VNI, and is therefore responsible for conflicts */
     private record Open(NetworkRecord record, long since, boolean isVniGiven) {}
 
     NetworkDefinitions(String self, AddressLedger ledger, AddressCluster cluster, AddressTimes times, Outbox outbox) {
@@ -78,7 +82,7 @@ final class NetworkDefinitions {
         this.outbox = outbox;
     }
 
-    /** What this node owned before is there again. */
+    /** Announces the networks that this node owned before it restarted. */
     void start() {
         for (String network : List.copyOf(ledger.networks().keySet())) {
             NetworkRecord own = ledger.own(network);
@@ -88,18 +92,18 @@ final class NetworkDefinitions {
         }
     }
 
-    // ------------------------------------------------------------------ asked for
+    // Requests.
 
     void open(NetworkSpec asked, Consumer<Outcome> done, long now) {
         if (open.containsKey(asked.name()) || openings.containsKey(asked.name())) {
-            done.accept(new Outcome.Refused("is being opened already"));
+            done.accept(new Outcome.Refused("is already being opened"));
             return;
         }
         openings.put(asked.name(), new Opening(asked, done));
         tick(now);
     }
 
-    /** The node does not take part any more. */
+    /** Detaches the node from a network. */
     void close(String network, long now) {
         Opening opening = openings.remove(network);
         if (opening != null && opening.tentative != null) {
@@ -113,12 +117,12 @@ final class NetworkDefinitions {
         } else if (!told.containsKey(network)) {
             drop(network);
         } else {
-            unusedSince.remove(network); // others use it: it stays this node's
+            unusedSince.remove(network); // other nodes still use the network, so this node remains its owner
         }
         tick(now);
     }
 
-    /** The owner of a network; null if it is not known. */
+    /** Returns the owner of a network, or null if it is unknown. */
     @Nullable
     String ownerOf(String network) {
         Open here = open.get(network);
@@ -126,12 +130,15 @@ final class NetworkDefinitions {
         return record == null ? null : record.owner();
     }
 
-    /** Whether this node owns a network, as far as it has heard. */
+    /** Returns whether this node owns the network, as far as it knows. */
     boolean isOwn(String network) {
         return ledger.own(network) != null && self.equals(ownerOf(network));
     }
 
-    /** Whether this node is to grant new addresses of a network: it owns it, and would have heard by now of an elder one. */
+    /**
+     * Returns whether this node may allocate new addresses in the network: it is the owner, and has had time to learn
+     * of any older definition.
+     */
     boolean mayGrant(String network, long now) {
         if (!isOwn(network) || !isAware(now)) {
             return false;
@@ -140,7 +147,7 @@ final class NetworkDefinitions {
         return here == null || cluster.others() == 0 || now - here.since() >= times.settleNanos();
     }
 
-    /** Networks that are not to get further endpoints, and why. */
+    /** Returns the networks that must not get new endpoints, with the reason for each. */
     Map<String, String> conflicts() {
         var conflicts = new HashMap<String, String>();
         open.forEach((name, here) -> {
@@ -148,9 +155,9 @@ final class NetworkDefinitions {
                 if (!here.isVniGiven() && hasItsVni(name, here.record(), other)) {
                     conflicts.put(
                             name,
-                            "its VNI " + here.record().vni() + " is that of network \"" + other.getKey()
+                            "its VNI " + here.record().vni() + " is also used by the older network \"" + other.getKey()
                                     + "\" of node " + other.getValue().owner()
-                                    + ", which is elder: close it, and open it again for another");
+                                    + ": close the network and open it again to get another VNI");
                 }
             }
         });
@@ -163,7 +170,7 @@ final class NetworkDefinitions {
                 && other.getValue().isElderThan(own);
     }
 
-    /** Whether what is known of the cluster is all there is to know, as far as can be said. */
+    /** Returns whether the node's view of the cluster is presumed complete. */
     boolean isAware(long now) {
         if (times.isAlone()) {
             return true;
@@ -173,7 +180,7 @@ final class NetworkDefinitions {
         return hasJoined || age >= (times.hasSeeds() ? times.patienceNanos() : times.settleNanos());
     }
 
-    // ------------------------------------------------------------------ time passes
+    // Periodic work.
 
     void tick(long now) {
         if (joinedAt == AddressTimes.NEVER && cluster.others() > 0) {
@@ -189,9 +196,9 @@ final class NetworkDefinitions {
         dropUnused(now);
     }
 
-    /** The eldest record of each network that others tell of. */
+    /** Collects the oldest record of each network that other nodes announce. */
     @SuppressWarnings(
-            "ReferenceEquality") // of a snapshot: the same one says that nothing changed, and costs nothing to compare
+            "ReferenceEquality") // an identical snapshot means that nothing has changed, and is cheap to detect
     private void listen() {
         Collection<Row> rows = cluster.networks();
         if (rows == seen) {
@@ -209,7 +216,7 @@ final class NetworkDefinitions {
         told.forEach((network, record) -> {
             boolean isOther = ledger.own(network) == null && !open.containsKey(network);
             if (isOther) {
-                ledger.learn(network, record); // our own too, where the file was lost
+                ledger.learn(network, record); // includes this node's own networks if its state file was lost
             }
         });
     }
@@ -219,7 +226,8 @@ final class NetworkDefinitions {
         NetworkRecord tentative = opening.tentative;
         NetworkRecord elder = eldest(told.get(name), tentative == null ? ledger.own(name) : tentative);
         if (elder == null && (opening.asked.isWhole() || isAware(now))) {
-            elder = ledger.networks().get(name); // another's, of before, whom nobody tells of by now
+            // fall back to the stored definition of another node, which no node announces now
+            elder = ledger.networks().get(name);
         }
         if (tentative == null) {
             begin(opening, elder, now);
@@ -229,7 +237,8 @@ final class NetworkDefinitions {
             begin(opening, elder, now);
         } else if (isTaken(opening.asked, tentative)) {
             drop(name);
-            opening.tentative = null; // what has it is learnt: the next one is another
+            // the conflicting network is now in the ledger, so the next attempt picks other values
+            opening.tentative = null;
         } else if (cluster.others() == 0 || now - opening.announcedAt >= times.settleNanos()) {
             finish(opening, tentative, now);
         }
@@ -254,7 +263,11 @@ final class NetworkDefinitions {
                 fail(opening, misfit);
                 return;
             }
-            say(asked.name() + " by hand", "network {} {}; ours, as it is given, stays apart", asked.name(), misfit);
+            say(
+                    asked.name() + " by hand",
+                    "network {} {}; the local network keeps its configuration and stays separate",
+                    asked.name(),
+                    misfit);
         } else if (!asked.isWhole() && !isAware(now)) {
             return;
         }
@@ -272,7 +285,7 @@ final class NetworkDefinitions {
         }
     }
 
-    /** Why a network that is there is not what is asked for; null: it is. */
+    /** Describes how an existing network differs from the requested one, or returns null if it matches. */
     private static @Nullable String misfit(NetworkSpec asked, NetworkRecord there) {
         boolean isVni = asked.vni() == null || there.vni().equals(asked.vni());
         boolean areSubnets =
@@ -284,7 +297,7 @@ final class NetworkDefinitions {
         if (isVni && areSubnets && isEncryption && isInternal) {
             return null;
         }
-        return "is there with " + there.text() + ", and is asked for with"
+        return "already exists with " + there.text() + ", but was requested with"
                 + (asked.vni() == null ? "" : " VNI " + asked.vni() + ",")
                 + (asked.subnets().isEmpty() ? "" : " " + asked.subnets() + ",")
                 + (asked.isEncrypted() ? " encrypted" : " not encrypted")
@@ -305,7 +318,7 @@ final class NetworkDefinitions {
         outbox.add(() -> opening.done.accept(new Outcome.Refused(reason)));
     }
 
-    /** Whether an elder network has the VNI, or some of the subnets, unless they were given. */
+    /** Returns whether an older network conflicts with an automatically allocated VNI or subnet. */
     private boolean isTaken(NetworkSpec asked, NetworkRecord tentative) {
         return told.entrySet().stream()
                 .filter(other -> !other.getKey().equals(asked.name()))
@@ -329,23 +342,23 @@ final class NetworkDefinitions {
             } else {
                 say(
                         name + " twice " + elder.owner(),
-                        "there are two networks {}: ours is younger ({}), and stays apart until it is closed and opened again",
+                        "there are two networks {}: the local one is newer ({}), and stays separate until it is closed and opened again",
                         name,
-                        here.record().text() + "; the elder one: " + elder.text());
+                        here.record().text() + "; the older one: " + elder.text());
             }
         }
         for (Map.Entry<String, NetworkRecord> other : told.entrySet()) {
             if (hasItsVni(name, here.record(), other)) {
                 say(
                         name + " VNI " + other.getKey(),
-                        "network {} has the VNI of the elder network {}",
+                        "network {} has the same VNI as the older network {}",
                         name,
                         other.getKey() + " (" + other.getValue().text() + ")");
             }
         }
     }
 
-    /** Networks that nobody takes part in any more, as far as is known. */
+    /** Removes the networks that no known node has been attached to for the reclamation period. */
     private void dropUnused(long now) {
         for (String network : List.copyOf(ledger.networks().keySet())) {
             boolean isUsed = open.containsKey(network) || openings.containsKey(network) || told.containsKey(network);
@@ -366,7 +379,8 @@ final class NetworkDefinitions {
     private void announce(String network, NetworkRecord record) {
         if (!record.equals(announced.put(network, record))) {
             outbox.add(file -> isCovered(file, network, record), () -> {
-                if (record.equals(announced.get(network))) { // On a full disk a later change may have overtaken it.
+                // On a full disk, a later change may have overtaken this one.
+                if (record.equals(announced.get(network))) {
                     cluster.announce(network, record);
                 }
             });
@@ -379,7 +393,10 @@ final class NetworkDefinitions {
         }
     }
 
-    /** Only a network's owner has to remember it: the others learn it again. */
+    /**
+     * Returns whether the state file covers an announcement. Only a network's owner must persist it, because the others
+     * learn it again.
+     */
     private boolean isCovered(StoredGrants file, String network, NetworkRecord record) {
         return !record.owner().equals(self) || file.has(network, record);
     }

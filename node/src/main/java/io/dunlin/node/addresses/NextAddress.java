@@ -19,13 +19,13 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.function.Predicate;
 
 /**
- * Grants the next address of a subnet that nobody uses. The pools alone do not know of addresses that others use without a grant from here, and they offer
- * whoever gave an address up the same one again.
+ * Allocates the next unused address of a subnet. The pools alone are not enough: they do not know about addresses used
+ * without a local allocation, and they offer a requester its previously released address again.
  *
- * @param isAnothers whether somebody uses an address that the pools hold for free
+ * @param isAnothers tests whether an address that is free in the pools is actually in use
  */
 record NextAddress(IpamState pools, Predicate<IpAddress> isAnothers) {
-    /** Addresses that are tried one by one, from the lowest, where the pools offer one that is another's. */
+    /** The maximum number of addresses to try, from the lowest upward, if the pools offer one that is in use. */
     private static final int TRIED = 4096;
 
     Result<Address> grant(Requester requester, Cidr subnet, long now) {

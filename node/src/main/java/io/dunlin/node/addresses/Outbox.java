@@ -5,15 +5,15 @@ import java.util.Queue;
 import java.util.function.Predicate;
 
 /**
- * The effects of {@link AddressProtocol} (messages, announcements and results) that wait until the ledger they follow from
- * is on disk. Not thread-safe.
+ * Holds the effects of {@link AddressProtocol} (messages, announcements and results) until the ledger state that they
+ * depend on is on disk. Not thread-safe.
  */
 final class Outbox {
     private final Queue<Effect> waiting = new ArrayDeque<>();
 
     private record Effect(Predicate<StoredGrants> isCovered, boolean isMessage, Runnable action) {}
 
-    /** Queues an effect that holds whatever the state file has. */
+    /** Queues an effect that is valid regardless of the state file's contents. */
     void add(Runnable action) {
         add(_ -> true, action);
     }
@@ -23,7 +23,10 @@ final class Outbox {
         waiting.add(new Effect(isCovered, false, action));
     }
 
-    /** Queues a message. One that is not covered is dropped rather than kept: its receiver asks again. */
+    /**
+     * Queues a message. If the state file does not cover it, it is dropped rather than kept, because its recipient
+     * retries.
+     */
     void addMessage(Predicate<StoredGrants> isCovered, Runnable send) {
         waiting.add(new Effect(isCovered, true, send));
     }

@@ -13,21 +13,22 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The virtual IPs that nodes announce. No endpoint keeps one: two parts of a cluster may have granted an address to a service here and to an endpoint there. The
- * service keeps it, as all its clients know it and every node that tells of it would have to change, where an endpoint is moved by one. For one thread.
+ * Tracks the announced virtual IPs, so that no endpoint keeps one. During a partition, one address may be allocated to
+ * a service on one side and to an endpoint on the other. The service wins, because changing its address would affect
+ * all its clients and every node that announces it, whereas one node can move an endpoint. Not thread-safe.
  */
 final class VirtualIps {
     private final AddressCluster cluster;
     private final Map<String, Map<IpAddress, String>> servicesByNetwork = new HashMap<>();
 
-    /** A service with virtual IPs, as a node announces it. */
+    /** A service with virtual IPs, as announced by one node. */
     record Announced(String node, String service, List<IpAddress> vips) {}
 
     VirtualIps(AddressCluster cluster) {
         this.cluster = cluster;
     }
 
-    /** Lists those of a network. Rows that contradict themselves are passed over. */
+    /** Returns the announced services of a network, skipping inconsistent rows. */
     static Stream<Announced> announced(AddressCluster cluster, Vni vni) {
         return cluster.services(vni).stream()
                 .filter(row -> LegalName.isLegal(RowKey.name(row.key())) && LegalName.isLegal(row.owner()))
@@ -38,14 +39,14 @@ final class VirtualIps {
                         .stream());
     }
 
-    /** Reads anew what is announced. */
+    /** Rereads the announcements for a network. */
     void refresh(String network, NetworkRecord record) {
         var services = new HashMap<IpAddress, String>();
         announced(cluster, record.vni()).forEach(each -> each.vips().forEach(vip -> services.put(vip, each.service())));
         servicesByNetwork.put(network, services);
     }
 
-    /** Whether some node announces the service with these virtual IPs. */
+    /** Returns whether any node announces the service with these virtual IPs. */
     boolean isAnnounced(String network, String holder, List<IpAddress> vips) {
         Map<IpAddress, String> services = servicesByNetwork.getOrDefault(network, Map.of());
         return vips.stream()
@@ -53,12 +54,12 @@ final class VirtualIps {
                         && Holders.ofVips(services.get(vip)).equalsIgnoreCase(holder));
     }
 
-    /** Why an endpoint cannot keep these addresses; empty if it can. */
+    /** Returns the reason why an endpoint cannot keep these addresses, or empty if it can. */
     Optional<String> conflict(String network, NetworkRecord record, List<IpAddress> addresses) {
         if (find(network, addresses).isEmpty()) {
             return Optional.empty();
         }
-        refresh(network, record); // the service may have gone since
+        refresh(network, record); // the service may have been removed since the last refresh
         return find(network, addresses);
     }
 

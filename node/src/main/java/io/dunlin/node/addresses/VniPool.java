@@ -11,11 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * VNIs, which are looked for from a place on that follows from the network's name: nodes that cannot hear each other hardly ever choose the same
- * for two networks, and always the same for one. Two networks of one VNI would be one.
+ * Allocates VNIs, starting the search at a hash of the network's name. Nodes that cannot reach each other therefore
+ * choose the same VNI for the same network, and rarely for different ones. Two networks with the same VNI would be
+ * merged on the wire.
  */
 final class VniPool {
-    /** From the name's place on; then the pool's next. */
+    /** The number of consecutive VNIs to try before falling back to the pool's next free one. */
     private static final int TRIES = 64;
 
     private static final int SIZE = NumberSpace.VNI.last() - NumberSpace.VNI.first() + 1;
@@ -34,7 +35,7 @@ final class VniPool {
         return pools.apply(new RequestNumber(requester, NumberSpace.VNI, nowMillis));
     }
 
-    /** The same at every node, and in every version. */
+    /** Returns the offset at which the search starts. It must be the same on every node and in every version. */
     private static int placeOf(String network) {
         var sum = new CRC32C();
         sum.update(network.getBytes(StandardCharsets.UTF_8));

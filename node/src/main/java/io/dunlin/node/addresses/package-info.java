@@ -1,7 +1,9 @@
 /**
- * The ledger of granted addresses, its file, and the protocol by which nodes ask each other for addresses.
+ * Address allocation without managers: the ledger of allocations, its file, and the protocol by which nodes request
+ * addresses from each other.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.addresses;

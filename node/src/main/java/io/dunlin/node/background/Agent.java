@@ -10,13 +10,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A thread of a node that takes messages and does what is due, one thing after the other. It may wait, for a disk or for workers. A failure is recorded,
- * and the agent goes on.
+ * A background thread that processes messages and scheduled tasks serially. Tasks may block, for example on disk I/O or
+ * on the workers. Failures are logged, and the agent keeps running.
  *
- * @param <M> the messages
+ * @param <M> the message type
  */
 public final class Agent<M> {
-    /** Messages beyond these are lost, as they may be on their way: whoever sent them says them again. */
+    /**
+     * The capacity of the inbox. Further messages are dropped as if lost in transit, and their senders retransmit them.
+     */
     private static final int MAX_WAITING = 4096;
 
     private final String what;
@@ -28,10 +30,10 @@ public final class Agent<M> {
     private final AtomicBoolean isReading = new AtomicBoolean();
 
     /**
-     * @param what it is about, for the record of errors
-     * @param thread of its own, see {@link #thread}
-     * @param handler takes a message
-     * @param conclusion runs after each task, and once after all messages that came meanwhile: they share one writing to the disk
+     * @param what the agent's name in the error log
+     * @param thread a dedicated executor; see {@link #thread}
+     * @param handler processes one message
+     * @param conclusion runs after each task and after each batch of messages, so that a batch shares one disk write
      */
     public Agent(
             String what,
@@ -46,7 +48,7 @@ public final class Agent<M> {
         this.errors = errors;
     }
 
-    /** A thread of that name, which does not keep the JVM alive. */
+    /** Returns an executor with one daemon thread of the given name. */
     public static ScheduledThreadPoolExecutor thread(String name) {
         return new ScheduledThreadPoolExecutor(1, task -> {
             var thread = new Thread(task, name);
@@ -55,7 +57,7 @@ public final class Agent<M> {
         });
     }
 
-    /** Takes a message when its turn comes. Any thread. */
+    /** Queues a message. Thread-safe. */
     public void hear(M message) {
         if (inbox.offer(message) && isReading.compareAndSet(false, true)) {
             execute(this::read);
@@ -69,17 +71,17 @@ public final class Agent<M> {
         }
     }
 
-    /** Does something when its turn comes; nothing once the agent has stopped. Any thread. */
+    /** Queues a task. Does nothing once the agent has stopped. Thread-safe. */
     public void execute(Runnable task) {
         try {
             thread.execute(() -> guarded(task));
         } catch (RejectedExecutionException e) {
-            // stopped: nobody waits for it
+            // the agent has stopped, and no caller waits for the task
         }
     }
 
-    /** Does something again and again, from now on. */
-    @SuppressWarnings("FutureReturnValueIgnored") // ends when the thread does
+    /** Runs a task now, and then repeatedly with the given delay. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the task is cancelled when the executor stops
     public void repeat(Duration pause, Runnable task) {
         thread.scheduleWithFixedDelay(() -> guarded(task), 0, pause.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -88,7 +90,7 @@ public final class Agent<M> {
         try {
             task.run();
             conclusion.run();
-        } catch (RuntimeException | Error e) { // a task that is repeated would never run again
+        } catch (RuntimeException | Error e) { // otherwise a periodic task would never run again
             errors.record(what, e);
         }
     }
@@ -97,7 +99,7 @@ public final class Agent<M> {
         return thread.isShutdown();
     }
 
-    /** Does what was asked for already, for as long as that, and stops. */
+    /** Stops the agent after the queued tasks have run, waiting for at most the given time. */
     public void finish(Duration limit) {
         thread.shutdown();
         try {
@@ -110,7 +112,10 @@ public final class Agent<M> {
         }
     }
 
-    /** Interrupts what it does and returns when its thread has ended, whatever that takes: what it worked with may be wiped then. */
+    /**
+     * Interrupts the agent and waits without a timeout for its thread to exit, so that its data can then be wiped
+     * safely.
+     */
     public void stop() {
         thread.shutdownNow();
         boolean isInterrupted = false;
@@ -118,7 +123,7 @@ public final class Agent<M> {
             try {
                 thread.awaitTermination(1, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
-                isInterrupted = true; // later
+                isInterrupted = true; // restored after the wait
             }
         }
         if (isInterrupted) {

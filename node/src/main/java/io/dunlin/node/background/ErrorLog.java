@@ -11,11 +11,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * A node's run-time failures. Each distinct one is logged once and counted, and those that repeat or last are {@linkplain #current() part of the health report}.
- * Thread-safe. Recording never fails: without the memory to describe a failure, it is counted among the {@value #REST}.
+ * Records a node's run-time failures. Each distinct failure is logged once and counted, and recurring or persistent
+ * ones are {@linkplain #current() part of the health report}. Thread-safe. Recording never fails: if there is no memory
+ * to describe a failure, it is counted under {@value #REST}.
  */
 public final class ErrorLog {
-    /** More distinct failures than this mean that a message contains something that varies. */
+    /** The maximum number of distinct failures. Exceeding it usually means that a message contains a varying value. */
     private static final int DISTINCT = 64;
 
     /** How long after its last occurrence a repeated failure still counts as current. */
@@ -64,7 +65,8 @@ public final class ErrorLog {
                     "node {}: {}: {}",
                     node,
                     what,
-                    error.getMessage()); // the world's doing, and no fault of the program
+                    // an environmental failure rather than a bug, so the stack trace is only for debugging
+                    error.getMessage());
             LOG.debug("node {}: {}", node, what, error);
         } else if (first) {
             LOG.warn("node {}: {}", node, what, error);
@@ -78,9 +80,9 @@ public final class ErrorLog {
     }
 
     /**
-     * Reports a condition that lasts until it is {@linkplain #clear cleared}. It is logged when it begins.
+     * Reports a condition that persists until it is {@linkplain #clear cleared}. It is logged when it begins.
      *
-     * @param what identifies the condition, and is shown as its subject; one of a bounded set
+     * @param what the condition's identifier, which is shown as its subject; must come from a bounded set
      */
     public void raise(String what, String why) {
         boolean isNew;
@@ -92,14 +94,17 @@ public final class ErrorLog {
         }
     }
 
-    /** Ends a condition. Has no effect if it was not {@linkplain #raise raised}. */
+    /** Clears a condition. Has no effect if it was not {@linkplain #raise raised}. */
     public void clear(String what) {
         synchronized (failures) {
             conditions.remove(what);
         }
     }
 
-    /** Returns the raised conditions, and the failures that have occurred repeatedly and within the last minute: the cause of each, by subject. */
+    /**
+     * Returns the cause of each current problem by subject: the raised conditions, and the failures that have recurred
+     * and were last seen within a minute.
+     */
     public Map<String, String> current() {
         long now = nanoClock.getAsLong();
         synchronized (failures) {

@@ -6,17 +6,17 @@ import io.dunlin.vxlan.io.FileOwner;
 import java.nio.file.Path;
 
 /**
- * Says at the start that a file which the node trusts belongs to somebody else. It is used all the same: such a file is left where the node ran as another
- * user before, and the node's next writing makes it its own.
+ * Warns at startup if a file that the node trusts is owned by another user. The file is still used, because this
+ * happens when the node previously ran as that user, and the next write changes the owner.
  */
 public final class FileWarning {
     private FileWarning() {}
 
     /**
-     * Looks at a file that may not be there.
+     * Logs a warning if the file exists and is owned by another user.
      *
-     * @param what it is, for the log
-     * @param risk what its owner may have done
+     * @param what a description of the file, for the log
+     * @param risk what the owner may have done with the file
      */
     public static void ifSomebodyElses(String node, String what, Path file, String risk) {
         FileOwner.stranger(file)

@@ -4,10 +4,13 @@ import io.dunlin.gossip.log.PrintableLog;
 
 /** The loggers of a node. */
 public final class NodeLog {
-    /** The node's own, whichever of its parts speaks: programs configure it by the name of {@code OverlayNode}. */
+    /** The logger for all components of a node. Applications configure it under the name of {@code OverlayNode}. */
     public static final PrintableLog LOG = PrintableLog.of("io.dunlin.node.OverlayNode");
 
-    /** What becomes of other nodes: a logger of its own, as people want to see that even where the log has warnings alone. */
+    /**
+     * The logger for membership changes. It is separate so that they can be shown even when the rest of the log is
+     * limited to warnings.
+     */
     public static final PrintableLog PEERS = PrintableLog.of("io.dunlin.node.peers");
 
     private NodeLog() {}

@@ -7,19 +7,22 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** What happens to a node rarely, as an event of Java's Flight Recorder. There is none for packets. {@link RareEvents} commits them. */
+/**
+ * A Java Flight Recorder event for an infrequent occurrence in a node. There are no per-packet events.
+ * {@link RareEvents} commits them.
+ */
 @Category("Dunlin")
 @StackTrace(false)
 public abstract sealed class RareEvent extends Event {
     @Label("Node")
-    @Description("The node that it happened to")
+    @Description("The node on which the event occurred")
     final String node;
 
     RareEvent(String node) {
         this.node = node;
     }
 
-    /** Another node came, went, failed or is back. */
+    /** Another node joined, left, failed or returned. */
     @Name("io.dunlin.Peer")
     @Label("Peer")
     public static final class Peer extends RareEvent {
@@ -37,9 +40,9 @@ public abstract sealed class RareEvent extends Event {
         }
     }
 
-    /** The keys of encrypted networks turned. */
+    /** The keys of encrypted networks were rotated. */
     @Name("io.dunlin.KeyTurn")
-    @Label("Key Turn")
+    @Label("Key Rotation")
     public static final class KeyTurn extends RareEvent {
         @Label("Epoch")
         @Description("The number of the new key")
@@ -51,7 +54,7 @@ public abstract sealed class RareEvent extends Event {
         }
     }
 
-    /** A workload was attached to a network, or is gone. */
+    /** An endpoint was attached to or detached from a network. */
     @Name("io.dunlin.Endpoint")
     @Label("Endpoint")
     public static final class Endpoint extends RareEvent {
@@ -73,7 +76,7 @@ public abstract sealed class RareEvent extends Event {
         }
     }
 
-    /** A backend of a service gets no new connections, or gets them again. */
+    /** A backend of a service was drained or resumed. */
     @Name("io.dunlin.Drain")
     @Label("Drain")
     public static final class Drain extends RareEvent {

@@ -3,8 +3,8 @@ package io.dunlin.node.background;
 import jdk.jfr.FlightRecorder;
 
 /**
- * Commits {@link RareEvent}s once somebody has asked for the Flight Recorder. Until then no event's class is touched: the first one would have the JVM build the recorder's tables, which
- * takes a tenth of a node's start.
+ * Commits {@link RareEvent}s, but only once the Flight Recorder has been initialized. Loading an event class earlier
+ * would make the JVM build the recorder's metadata, which takes a tenth of a node's startup time.
  */
 public final class RareEvents {
 

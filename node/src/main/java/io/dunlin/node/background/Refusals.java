@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What other nodes told and was not taken: counted, and said once of each of them and each reason. Under the node's lock. */
+/**
+ * Counts the rejected announcements of other nodes, and logs the first for each node and reason. Guarded by the node's
+ * lock.
+ */
 public final class Refusals {
     private final String self;
     private final Map<ClusterStats.Refusal, Long> counts = new EnumMap<>(ClusterStats.Refusal.class);
@@ -21,24 +24,31 @@ public final class Refusals {
         this.self = self;
     }
 
-    /** Counts a refusal, and says it once. {@code why} is for people. */
+    /** Counts a rejection, and logs the human-readable {@code why} if it is the first for this node and reason. */
     public void refuse(ClusterStats.Refusal reason, String owner, String why) {
         counts.merge(reason, 1L, Long::sum);
         if (said.isNew(reason + " " + owner)) {
-            LOG.warn("node {}: refused of node {}: {}; more of this kind is only counted", self, owner, why);
+            LOG.warn(
+                    "node {}: rejected an announcement of node {}: {}; further ones of this kind are only counted",
+                    self,
+                    owner,
+                    why);
         }
     }
 
-    /** What the row of another node says; null if its value is no such record, which is then refused. */
+    /** Decodes another node's row. If it is malformed, counts a rejection and returns null. */
     public <T> @Nullable T read(Row row, String kind, Function<Bytes, Optional<T>> decoder) {
         T record = decoder.apply(row.value()).orElse(null);
         if (record == null) {
-            refuse(ClusterStats.Refusal.MALFORMED, row.owner(), "its " + kind + " row \"" + row.key() + "\" is none");
+            refuse(
+                    ClusterStats.Refusal.MALFORMED,
+                    row.owner(),
+                    "its " + kind + " row \"" + row.key() + "\" is malformed");
         }
         return record;
     }
 
-    /** By reason; a snapshot. */
+    /** Returns a snapshot of the counts by reason. */
     public Map<ClusterStats.Refusal, Long> counts() {
         return Map.copyOf(counts);
     }

@@ -3,14 +3,14 @@ package io.dunlin.node.background;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What has been said in the log and is not to be said again. One thread at a time. */
+/** Remembers which messages have been logged, so that each is logged only once. Not thread-safe. */
 public final class SaidOnce {
-    /** Others decide how much there is to be said: beyond, nothing is. */
+    /** The maximum number of keys. Remote nodes influence the keys, so nothing more is logged beyond this limit. */
     private static final int MAX = 1024;
 
     private final Set<String> said = new HashSet<>();
 
-    /** Whether it is to be said now. */
+    /** Records the key, and returns whether its message should be logged. */
     public boolean isNew(String what) {
         return said.size() < MAX && said.add(what);
     }

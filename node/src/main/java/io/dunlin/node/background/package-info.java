@@ -1,7 +1,8 @@
 /**
- * What all rooms use beside their work: the node's logger, its errors, and threads that carry out tasks one by one.
+ * Infrastructure shared by all packages of the node: loggers, the error log, and single-threaded background executors.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.background;

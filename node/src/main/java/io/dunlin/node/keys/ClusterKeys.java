@@ -42,51 +42,58 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a node's encrypted networks, made and turned with the others of its cluster: carries a {@link Rotation}'s messages by gossip, keeps
- * its ring in a file, and hands what follows to the data path and to gossip itself, whose keys are derived from the same ring. All of that on a thread of its own, which may wait for a disk and for workers.
+ * Generates and rotates the keys of encrypted networks together with the other nodes. It carries the messages of a
+ * {@link Rotation} over gossip, stores the key ring in a file, and installs the derived keys in the data path and in
+ * gossip itself. It runs on a dedicated thread, which may block on disk I/O and on the workers.
  *
- * <p>Every node of an encrypted cluster takes part, with encrypted networks or without: who turns keys waits for all that are alive. Members
- * that are no nodes are not asked.
+ * <p>Every node of an encrypted cluster participates, even without an encrypted network, because a rotation waits for
+ * all live nodes. Gossip members that are not nodes are not involved.
  */
 public final class ClusterKeys {
     private static final Duration TICK = Duration.ofMillis(250);
 
-    /** A wall clock that moves so much against the other one was set, or the machine was: to an earlier state of itself, perhaps. */
+    /**
+     * If the wall clock jumps by this much relative to the monotonic clock, either it was adjusted or the machine may
+     * have been restored from a snapshot.
+     */
     private static final Duration CLOCK_STEP = Duration.ofSeconds(5);
 
     private static final long NO_GENERATION = 0;
 
-    /** What gossip's keys are derived for. */
+    /** The key derivation label for gossip keys. */
     public static final String GOSSIP = "gossip";
 
-    /** By all members together, by one key of gossip's: nonces are random (NIST SP 800-38D, 8.3). Beyond it keys turn before they are due. */
+    /**
+     * The maximum number of messages that all members together may encrypt with one gossip key, because nonces are
+     * random (NIST SP 800-38D section 8.3). Reaching it triggers an early rotation.
+     */
     private static final long MAX_GOSSIP_SEALED = 1L << 32;
 
-    /** The node, as far as its keys are concerned. */
+    /** The parts of a node that key rotation needs. */
     public interface Node {
-        /** Rows of the nodes that are alive. */
+        /** Returns the gossip rows of the live nodes. */
         List<Row> nodes();
 
-        /** Whether these are all there are, as far as that can be known. */
+        /** Returns whether the list of nodes is presumed complete. */
         boolean knowsAllNodes();
 
-        /** Whether a member said goodbye, or is forgotten: it will not be back soon. */
+        /** Returns whether a member has left or been forgotten, and so is not expected back soon. */
         boolean isGone(String name);
 
-        /** Where a node's endpoints are reached; null if that is not known. */
+        /** Returns a node's VTEP address, or null if it is unknown. */
         @Nullable
         IpAddress vtepOf(String name);
 
-        /** Sends a message to a member, encrypted; it may be lost. */
+        /** Sends an encrypted message to a member. The message may be lost. */
         void send(String name, Bytes message);
 
-        /** By these keys it gossips from now on with those who have them too. */
+        /** Installs the keys that gossip uses with the members that also have them. */
         void turnGossipKeys(List<byte[]> newestFirst);
 
-        /** What it sent by the newest of them. */
+        /** Returns the number of messages that gossip has encrypted with the newest key. */
         long sealedByGossipKey();
 
-        /** By these packets go and come from now on; when it returns no worker holds others. */
+        /** Installs the associations in the data path. When this method returns, no worker holds the previous ones. */
         void associate(SecurityAssociations associations) throws IOException;
     }
 
@@ -100,7 +107,7 @@ public final class ClusterKeys {
     private final @Nullable KeyRingFile file;
     private final Rotation rotation;
 
-    // on the thread
+    // Confined to the agent's thread.
     private final Set<String> known = new HashSet<>();
     private List<Member> told = List.of();
     private AssociationTable table = AssociationTable.EMPTY;
@@ -108,16 +115,16 @@ public final class ClusterKeys {
     private boolean isRingKept = true;
     private final GenerationWatch generation = new GenerationWatch(CLOCK_STEP);
 
-    /** Nodes that are there, and cannot be sent to yet. */
+    /** The live nodes for which there is no outbound association yet. */
     private volatile List<String> unkeyed = List.of();
 
     private volatile KeysStatus status = new KeysStatus(0, Instant.EPOCH, List.of(), 0);
 
     /**
-     * Begins; nothing happens before {@link #start}.
+     * Loads the key ring. Nothing else happens until {@link #start} is called.
      *
-     * @param thread see {@link #thread}
-     * @throws IOException if there is a ring file that cannot be used, and why
+     * @param thread a dedicated executor; see {@link #thread}
+     * @throws IOException if the key ring file exists but is unusable
      */
     public ClusterKeys(
             String name,
@@ -138,7 +145,10 @@ public final class ClusterKeys {
         this.file = config.ringFile() == null ? null : new KeyRingFile(config.ringFile());
         if (config.ringFile() != null) {
             FileWarning.ifSomebodyElses(
-                    name, "key ring", config.ringFile(), "read its keys: remove it, and the cluster makes new ones");
+                    name,
+                    "key ring",
+                    config.ringFile(),
+                    "read its keys: remove it so that the cluster generates new ones");
         }
         KeyRing ring = file == null ? KeyRing.EMPTY : read(file);
         this.rotation = new Rotation(
@@ -155,17 +165,17 @@ public final class ClusterKeys {
         }
     }
 
-    /** For the keys of the node of that name. */
+    /** Returns the executor for the key rotation of the named node. */
     public static ScheduledThreadPoolExecutor thread(String name) {
         return Agent.thread("dunlin-keys-" + name);
     }
 
     public void start() {
-        turnGossipKeys(rotation.ring()); // what the file had
+        turnGossipKeys(rotation.ring()); // the keys loaded from the file
         agent.repeat(TICK, this::tick);
     }
 
-    /** A user message came; those that are none of ours are passed over. Any thread. */
+    /** Handles a gossip user message, ignoring those of other protocols or for other nodes. Thread-safe. */
     public void heard(Bytes message) {
         KeyMessage parsed = KeyMessage.decode(message);
         if (parsed != null && parsed.to().equals(name)) {
@@ -177,7 +187,7 @@ public final class ClusterKeys {
         rotation.receive(message.from(), message.content().array(), nanoClock.getAsLong());
     }
 
-    /** Turns the key as soon as may be. Any thread. */
+    /** Rotates the key as soon as possible. Thread-safe. */
     public void rotate() {
         agent.execute(rotation::rotate);
     }
@@ -186,18 +196,19 @@ public final class ClusterKeys {
         return status;
     }
 
-    /** What is missing for packets of encrypted networks to pass, for people; empty: nothing. Any thread. */
+    /** Describes the keys that are still missing for encrypted traffic, or returns empty if none are. Thread-safe. */
     public Optional<String> missing() {
         if (status.epoch() == 0) {
             return Optional.of("the first keys of encrypted networks");
         }
         List<String> peers = unkeyed;
-        return peers.isEmpty() ? Optional.empty() : Optional.of("keys with " + String.join(", ", peers));
+        return peers.isEmpty() ? Optional.empty() : Optional.of("key agreement with " + String.join(", ", peers));
     }
 
     private void tick() {
         watchForSetBack();
-        boolean areAllKnown = node.knowsAllNodes(); // asked first: whoever is known by then is told
+        // read first, so that the member list passed next is at least as recent
+        boolean areAllKnown = node.knowsAllNodes();
         tellMembers();
         if (areAllKnown) {
             rotation.knowsAllMembers();
@@ -227,11 +238,16 @@ public final class ClusterKeys {
                 table.outbound().size());
     }
 
-    /** What a hypervisor tells of a machine that was set back is not read: the clocks tell, or its peers, who remember what it forgot. */
+    /**
+     * Detects that the machine was restored from a snapshot. The hypervisor's generation ID is not read; the evidence
+     * is a clock jump, or peers that remember state which this node has lost.
+     */
     private void watchForSetBack() {
         long now = nanoClock.getAsLong();
         if (generation.isSetBack(now, wallClock.getAsLong(), NO_GENERATION) || rotation.isSetBack()) {
-            LOG.info("node {}: the clock was set, or the machine set back: new associations", name);
+            LOG.info(
+                    "node {}: the clock jumped, or the machine was restored from a snapshot: negotiating new security associations",
+                    name);
             rotation.beginAnew(BootId.random(random), now);
         }
     }
@@ -260,7 +276,7 @@ public final class ClusterKeys {
         });
     }
 
-    /** What the table says of names, for VTEPs: as far as those are known by now. */
+    /** Maps the associations from node names to the VTEPs known so far, and installs them in the data path. */
     private void give() {
         Map<IpAddress, SecurityAssociations.Outbound> outbound = new LinkedHashMap<>();
         for (Map.Entry<String, OutboundSa> each : sorted(table.outbound())) {
@@ -284,12 +300,16 @@ public final class ClusterKeys {
                 node.associate(next);
                 given = next;
             } catch (IOException | IllegalStateException e) {
-                errors.record("the data path did not take new associations", e); // tried again at the next tick
+                errors.record(
+                        "cannot install new security associations in the data path", e); // retried on the next tick
             }
         }
     }
 
-    /** Puts the ring into the file; if that fails it is tried again at the next tick, as the file has keys that are retired. */
+    /**
+     * Writes the key ring to its file. A failed write is retried on the next tick, because the file still contains
+     * retired keys.
+     */
     private void keep(KeyRing ring) {
         if (file != null) {
             try {
@@ -297,7 +317,7 @@ public final class ClusterKeys {
                 isRingKept = true;
             } catch (IOException e) {
                 isRingKept = false;
-                errors.record("the key ring is not kept for the next start", e);
+                errors.record("cannot save the key ring", e);
             }
         }
     }
@@ -314,7 +334,7 @@ public final class ClusterKeys {
                 .toList();
     }
 
-    /** Where the rotation acts. */
+    /** Carries out the effects of the rotation protocol. */
     private final class Outside implements Outlet {
         @Override
         public void send(String to, byte[] message) {
@@ -334,12 +354,15 @@ public final class ClusterKeys {
         }
     }
 
-    /** Ends its thread; the data path keeps what it has. Not under the node's lock, for which that thread may wait. */
+    /**
+     * Stops the thread; the data path keeps its current keys. The caller must not hold the node's lock, because the
+     * thread may be waiting for it.
+     */
     public void stop() {
         agent.stop();
     }
 
-    /** Wipes all keys, when no worker uses them any more. */
+    /** Wipes all keys. No worker may be using them. */
     public void wipe() {
         rotation.close();
     }

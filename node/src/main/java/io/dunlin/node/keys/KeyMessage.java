@@ -7,14 +7,13 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node tells another of keys, as a user message of gossip, which by itself does not say who sent it:
- *
+ * A key rotation message, wrapped for transport as a gossip user message, which does not identify its sender:
  * <pre>
  * mark "dk" (2) │ version (1) │ sender: length (1), name │ receiver: length (1), name │ content
  * </pre>
  *
- * @param from who says that it is the sender: any member of the cluster could, all of which have the cluster's keys anyway
- * @param to whom it is for
+ * @param from the claimed sender. Any cluster member could forge it, but all members have the cluster's keys anyway
+ * @param to the recipient
  * @param content a message of {@link io.dunlin.ipsec.rotation.Rotation}
  */
 public record KeyMessage(String from, String to, Bytes content) {
@@ -23,7 +22,10 @@ public record KeyMessage(String from, String to, Bytes content) {
     private static final int HEADER = 3;
     private static final int MAX_NAME = 255;
 
-    /** Several times the longest content. Thousands of messages may wait for their turn, and a stream brings up to 20 MiB. */
+    /**
+     * The maximum length, several times that of the longest valid content. It bounds memory, because thousands of
+     * messages may be queued and a stream can deliver up to 20 MiB each.
+     */
     private static final int MAX_LENGTH = 2048;
 
     public Bytes encode() {
@@ -37,7 +39,7 @@ public record KeyMessage(String from, String to, Bytes content) {
         return Bytes.wrap(bytes.put(message).array());
     }
 
-    /** Null if these bytes are no such message. */
+    /** Decodes a message, or returns null if the bytes are malformed. */
     static @Nullable KeyMessage decode(Bytes message) {
         var bytes = ByteBuffer.wrap(message.array());
         if (bytes.remaining() > MAX_LENGTH

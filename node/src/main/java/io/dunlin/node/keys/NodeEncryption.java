@@ -14,8 +14,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By what packets of a node's encrypted networks are sealed and opened: associations that were given by hand, those that follow from the cluster's keys, which stand
- * back where both are for one VTEP, and the engine. Under the node's lock.
+ * The encryption state of a node's data path: the AES-GCM engine, the static security associations, and those derived
+ * from the cluster's keys. A static association takes precedence over a derived one for the same VTEP. Guarded by the
+ * node's lock.
  */
 public final class NodeEncryption {
     private final String node;
@@ -28,9 +29,9 @@ public final class NodeEncryption {
     private @Nullable AeadEngine engine;
 
     /**
-     * @param node its name
-     * @param choice which engine it is to use
-     * @param isNeeded whether the node takes part in an encrypted network
+     * @param node the node's name
+     * @param choice the engine to use
+     * @param isNeeded reports whether the node is attached to an encrypted network
      */
     public NodeEncryption(String node, NodeConfig.Engine choice, DataPaths dataPaths, BooleanSupplier isNeeded) {
         this.node = node;
@@ -39,19 +40,25 @@ public final class NodeEncryption {
         this.isNeeded = isNeeded;
     }
 
-    /** By these from now on, in place of those by hand. When it returns no worker holds others. */
+    /** Replaces the static associations. When this method returns, no worker holds the previous ones. */
     public void associate(SecurityAssociations associations) throws IOException {
         byHand = associations;
         adopt();
     }
 
-    /** The same, in place of those that followed from the cluster's keys. */
+    /**
+     * Replaces the associations derived from the cluster's keys. When this method returns, no worker holds the previous
+     * ones.
+     */
     public void derive(SecurityAssociations associations) throws IOException {
         derived = associations;
         adopt();
     }
 
-    /** The workers seal and open by what is known now. Keys of a cluster are of no use where nothing is encrypted, and not prepared then. */
+    /**
+     * Installs the current associations in the workers. Derived associations are not prepared unless the node has an
+     * encrypted network.
+     */
     public void adopt() throws IOException {
         SecurityAssociations all = associations();
         if (engine != null || !all.equals(SecurityAssociations.NONE)) {
@@ -63,28 +70,28 @@ public final class NodeEncryption {
         return isNeeded.getAsBoolean() ? byHand.and(derived) : byHand;
     }
 
-    /** The associations in use, with their keys, as lines of Wireshark's table. */
+    /** Returns the associations in use, including their keys, as rows of Wireshark's ESP SA table. */
     public List<String> reveal(IpAddress dataPath) {
         return EspTable.lines(dataPath, associations());
     }
 
-    /** Null where nothing is encrypted. */
+    /** Returns the engine, or null if none has been needed yet. */
     @Nullable
     public AeadEngine engineInUse() {
         return engine;
     }
 
     /**
-     * The node's one, which is chosen when it is needed first.
+     * Returns the node's engine, loading it on first use.
      *
-     * @throws IllegalArgumentException if this machine does not have the one that is asked for
+     * @throws IllegalArgumentException if the configured engine is not available on this machine
      */
     public AeadEngine engine() {
         AeadEngine chosen = engine;
         if (chosen == null) {
             chosen = choice.load();
             engine = chosen;
-            LOG.info("node {}: AES-GCM by {}", node, chosen.name());
+            LOG.info("node {}: AES-GCM engine: {}", node, chosen.name());
         }
         return chosen;
     }

@@ -1,7 +1,9 @@
 /**
- * The keys of encrypted networks: made and turned with the other nodes of the cluster, and handed to the workers.
+ * Key management for encrypted networks: generates and rotates keys together with the other nodes, and installs them in
+ * the workers.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.keys;

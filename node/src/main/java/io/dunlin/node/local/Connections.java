@@ -9,27 +9,27 @@ import java.util.SequencedSet;
 import java.util.Set;
 
 /**
- * The connections that a {@link LocalServer} is serving. At the limit, a new connection waits for one to finish, or takes the place of the one whose
- * client has stalled for the longest time. Thread-safe.
+ * The connections that a {@link LocalServer} is serving. At the limit, a new connection waits for another to finish, or
+ * evicts the one whose client has been stalled the longest. Thread-safe.
  */
 final class Connections {
     private final int limit;
 
-    // under this
+    // Guarded by this.
     private final Set<SocketChannel> open = new HashSet<>();
     private final SequencedSet<Wait> stalled = new LinkedHashSet<>();
     private boolean isClosed;
 
-    /** One wait of a connection for its client. */
+    /** One period during which a connection waits for its client. */
     final class Wait {
         private final SocketChannel connection;
-        private boolean isOver; // under the lock of the connections
+        private boolean isOver; // guarded by the enclosing instance
 
         private Wait(SocketChannel connection) {
             this.connection = connection;
         }
 
-        /** Marks the wait as long enough for the connection to lose its place, unless it has just ended. */
+        /** Marks the connection as stalled, and so eligible for eviction, unless the wait has already ended. */
         void stall() {
             synchronized (Connections.this) {
                 if (!isOver) {
@@ -51,7 +51,7 @@ final class Connections {
         this.limit = limit;
     }
 
-    /** Blocks until there is room for a connection, and adds it. Returns false if the server was closed meanwhile. */
+    /** Blocks until a slot is free, and adds the connection. Returns false if the server was closed in the meantime. */
     synchronized boolean admit(SocketChannel connection) throws IOException, InterruptedException {
         boolean hasEvicted = false;
         while (open.size() >= limit && !isClosed) {
@@ -77,7 +77,7 @@ final class Connections {
         return stalled.stream().anyMatch(wait -> wait.connection.equals(connection));
     }
 
-    /** Closes all connections, and admits no more. */
+    /** Closes all connections and rejects new ones. */
     void close() throws IOException {
         List<SocketChannel> all;
         synchronized (this) {

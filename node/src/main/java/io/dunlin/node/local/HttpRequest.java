@@ -8,24 +8,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A request of HTTP/1.1 (RFC 9112), as far as a node's own servers need it: no chunks, and one request for each connection. A library would be larger than all that is asked.
+ * An HTTP/1.1 request (RFC 9112), limited to what the node's own servers need: no chunked encoding, and one request per
+ * connection. An HTTP library would be disproportionate for this subset.
  *
- * @param target the path, and the query if there is one
- * @param headers by their names in lower case; of several with one name, all values with commas between them
+ * @param target the path and optional query
+ * @param headers the headers by lower-case name; the values of repeated headers are joined with commas
  */
 public record HttpRequest(String method, String target, Map<String, String> headers, String body) {
     private static final Pattern REQUEST_LINE = Pattern.compile("([A-Z]+) (\\S+) HTTP/1\\.[01]\r?");
     private static final Pattern LENGTH = Pattern.compile("\\d{1,9}");
     private static final int MOST_HEADERS = 100;
 
-    /** Characters of all headers, several times as many as browsers and scrapers send. Connections would take a hundred times as much memory otherwise. */
+    /**
+     * The maximum total length of the headers, in characters, which is several times what browsers and scrapers send.
+     * Without this limit, a connection could use a hundred times as much memory.
+     */
     private static final int LONGEST_HEADERS = 1 << 16;
 
     public HttpRequest {
         headers = Map.copyOf(headers);
     }
 
-    /** Whether a connection begins as HTTP does. */
+    /** Returns whether the first line of a connection is an HTTP request line. */
     public static boolean isSpoken(String first) {
         return REQUEST_LINE.matcher(first).matches();
     }
@@ -33,15 +37,16 @@ public record HttpRequest(String method, String target, Map<String, String> head
     /**
      * Reads a request.
      *
-     * @param first line of the connection
-     * @param lines the rest, with room for a body
-     * @param longestBody in bytes
-     * @throws IllegalArgumentException it is no request that is taken here; the message says what is. All of a body that is too long has been read then
+     * @param first the first line of the connection
+     * @param lines the rest of the connection, with a line limit large enough for the body
+     * @param longestBody the maximum body length, in bytes
+     * @throws IllegalArgumentException if the request is malformed or unsupported. An oversized body has been consumed
+     *     completely by then
      */
     public static HttpRequest read(String first, LineChannel lines, int longestBody) throws IOException {
         Matcher line = REQUEST_LINE.matcher(first);
         if (!line.matches()) {
-            throw new IllegalArgumentException("no request of HTTP/1.1");
+            throw new IllegalArgumentException("not an HTTP/1.1 request");
         }
         Map<String, String> headers = headers(lines);
         int length = bodyLength(headers, lines, longestBody);
@@ -53,31 +58,31 @@ public record HttpRequest(String method, String target, Map<String, String> head
         int length = 0;
         for (int i = 0; i <= MOST_HEADERS; i++) {
             String header = lines.read()
-                    .orElseThrow(() -> new IOException("the connection ended inside a request"))
+                    .orElseThrow(() -> new IOException("the connection was closed in the middle of a request"))
                     .stripTrailing();
             if (header.isEmpty()) {
                 return headers;
             }
             length += header.length();
             if (length > LONGEST_HEADERS) {
-                throw new IllegalArgumentException("headers of more than " + LONGEST_HEADERS + " characters");
+                throw new IllegalArgumentException("the request headers exceed " + LONGEST_HEADERS + " characters");
             }
             int colon = header.indexOf(':');
             if (colon < 1) {
-                throw new IllegalArgumentException("a header without a name");
+                throw new IllegalArgumentException("a request header has no name");
             }
             headers.merge(
                     header.substring(0, colon).toLowerCase(Locale.ROOT),
                     header.substring(colon + 1).strip(),
                     (one, other) -> one + "," + other);
         }
-        throw new IllegalArgumentException("a request of more than " + MOST_HEADERS + " headers");
+        throw new IllegalArgumentException("the request has more than " + MOST_HEADERS + " headers");
     }
 
     private static int bodyLength(Map<String, String> headers, LineChannel lines, int longestBody) throws IOException {
         String length = headers.getOrDefault("content-length", "0");
         if (headers.containsKey("transfer-encoding") || !LENGTH.matcher(length).matches()) {
-            throw new IllegalArgumentException("allowed is a Content-Length of up to " + longestBody);
+            throw new IllegalArgumentException("expected a Content-Length of at most " + longestBody);
         }
         int bytes = Integer.parseInt(length);
         if (bytes > longestBody) {
@@ -88,7 +93,7 @@ public record HttpRequest(String method, String target, Map<String, String> head
         return bytes;
     }
 
-    /** The target without a query. */
+    /** Returns the target without its query. */
     public String path() {
         return target.split("\\?", 2)[0];
     }

@@ -6,7 +6,10 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Lines of UTF-8 text over a socket, each no longer than the reader allows. Used by one reader and one writer at a time. */
+/**
+ * Exchanges lines of UTF-8 text over a socket, with a limit on the length of received lines. Supports one reader and
+ * one writer at a time.
+ */
 public final class LineChannel implements AutoCloseable {
     /** The buffer grows from this size, so that an idle connection costs little. */
     private static final int INITIAL_CAPACITY = 4096;
@@ -23,10 +26,10 @@ public final class LineChannel implements AutoCloseable {
     }
 
     /**
-     * The next line without its end; empty when the other side is done.
+     * Returns the next line without its terminator, or empty at the end of the stream.
      *
      * @throws LineTooLongException if the line exceeds the limit
-     * @throws IOException if the connection ended inside it
+     * @throws IOException if the stream ends in the middle of a line
      */
     public Optional<String> read() throws IOException {
         for (int scanned = 0; ; ) {
@@ -41,14 +44,14 @@ public final class LineChannel implements AutoCloseable {
             scanned = received.remaining();
             if (!receive()) {
                 if (received.hasRemaining()) {
-                    throw new IOException("connection ended inside a line");
+                    throw new IOException("the connection was closed in the middle of a line");
                 }
                 return Optional.empty();
             }
         }
     }
 
-    /** Appends to what is unread. Returns false at the end of the stream. */
+    /** Reads more bytes into the buffer. Returns false at the end of the stream. */
     private boolean receive() throws IOException {
         if (received.remaining() == longestLine) {
             throw new LineTooLongException(longestLine);
@@ -64,7 +67,10 @@ public final class LineChannel implements AutoCloseable {
         return count >= 0;
     }
 
-    /** Discards everything until the other side is done. Closing a connection with unread bytes would fail the write of a client that is still sending. */
+    /**
+     * Discards all input until the end of the stream. Closing a connection with unread bytes would fail the write of a
+     * client that is still sending.
+     */
     public void drain() throws IOException {
         do {
             received.limit(0);
@@ -72,14 +78,14 @@ public final class LineChannel implements AutoCloseable {
     }
 
     /**
-     * Reads the next bytes as text.
+     * Reads the given number of bytes as text.
      *
-     * @throws IOException the connection ended inside them
+     * @throws IOException if the stream ends before that
      */
     public String read(int bytes) throws IOException {
         while (received.remaining() < bytes) {
             if (!receive()) {
-                throw new IOException("connection ended inside a request");
+                throw new IOException("the connection was closed in the middle of a request");
             }
         }
         var text = StandardCharsets.UTF_8.decode(received.slice(received.position(), bytes));
@@ -87,7 +93,10 @@ public final class LineChannel implements AutoCloseable {
         return text.toString();
     }
 
-    /** Reads bytes and forgets them. Closing a connection with unread bytes would take back what was written last. */
+    /**
+     * Discards the given number of bytes. Closing a connection with unread bytes would reset it, and the client could
+     * lose the response.
+     */
     public void skip(int bytes) throws IOException {
         for (int left = bytes; left > 0; ) {
             int some = Math.min(left, received.capacity());

@@ -2,7 +2,7 @@ package io.dunlin.node.local;
 
 import java.io.IOException;
 
-/** A {@link LineChannel} received a line beyond its limit. The rest of the line is still unread. */
+/** Thrown when a {@link LineChannel} receives a line that exceeds its limit. The rest of the line is still unread. */
 public final class LineTooLongException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -19,19 +19,23 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
- * Listens on a Unix socket, or on a TCP port. Accepts on one platform thread and serves each connection on a virtual one.
+ * A server on a Unix socket or a TCP port. It accepts on one platform thread and serves each connection on a virtual
+ * thread.
  *
- * <p>The number of connections being served is limited, which bounds their memory. Further ones queue in the kernel's backlog. Idle or slow clients
- * cannot keep them there: each {@linkplain #within step} has a timeout, and at the limit a connection that has waited a second for its client gives
- * way to a new one.
+ * <p>The number of concurrent connections is limited, which bounds their memory; further ones queue in the kernel's
+ * backlog. Idle or slow clients cannot starve them: each {@linkplain #within step} has a timeout, and at the limit a
+ * connection that has waited a second for its client is evicted.
  */
 public final class LocalServer implements AutoCloseable {
     private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
 
-    /** A client that is slower than this in one step is stalled. A healthy one on a busy host is not. */
+    /** The time after which a step counts as stalled. A healthy client on a busy host is faster than this. */
     private static final Duration STALLED = Duration.ofSeconds(1);
 
-    /** Linux caps it at net.core.somaxconn. Beyond it, a non-blocking connect(2) to a Unix socket fails with EAGAIN. */
+    /**
+     * The listen backlog, which Linux caps at net.core.somaxconn. When it is full, a non-blocking connect(2) to a Unix
+     * socket fails with EAGAIN.
+     */
     private static final int BACKLOG = 4096;
 
     private final String name;
@@ -42,13 +46,13 @@ public final class LocalServer implements AutoCloseable {
     private final Connections connections;
     private final ScheduledThreadPoolExecutor limits;
 
-    /** Speaks with whoever is connected. The connection is closed afterwards. */
+    /** Handles one connection, which is closed afterwards. */
     @FunctionalInterface
     public interface Service {
         void serve(LocalServer server, SocketChannel connection) throws IOException;
     }
 
-    /** What a connection waits for. */
+    /** A blocking operation on a connection. */
     @FunctionalInterface
     public interface Step<T> {
         T run() throws IOException;
@@ -73,13 +77,13 @@ public final class LocalServer implements AutoCloseable {
     }
 
     /**
-     * Listens at {@code path}; the socket of a node that died there is replaced.
+     * Listens on a Unix socket at {@code path}, replacing any stale socket of a crashed node.
      *
-     * @param name of its threads
-     * @param random as of {@link SocketFile#bind}
-     * @param mostConnections at a time. Further ones wait
-     * @param patience with each step of a connection
-     * @throws SocketTakenException as {@link SocketFile#bind}
+     * @param name the name of the server's threads
+     * @param random the random source for {@link SocketFile#bind}
+     * @param mostConnections the maximum number of concurrent connections; further ones wait
+     * @param patience the timeout for each step of a connection
+     * @throws SocketTakenException as for {@link SocketFile#bind}
      */
     public static LocalServer start(
             String name,
@@ -106,10 +110,10 @@ public final class LocalServer implements AutoCloseable {
     /**
      * Listens on a TCP port.
      *
-     * @param name of its threads
-     * @param listen port 0: any that is free
-     * @param mostConnections at a time. Further ones wait
-     * @param patience with each step of a connection
+     * @param name the name of the server's threads
+     * @param listen the address to bind; port 0 selects an ephemeral port
+     * @param mostConnections the maximum number of concurrent connections; further ones wait
+     * @param patience the timeout for each step of a connection
      */
     public static LocalServer start(
             String name, InetSocketAddress listen, int mostConnections, Duration patience, Service service)
@@ -127,7 +131,7 @@ public final class LocalServer implements AutoCloseable {
         return server;
     }
 
-    /** Where it listens. */
+    /** Returns the address that the server is bound to. */
     public SocketAddress address() throws IOException {
         return listener.getLocalAddress();
     }
@@ -140,8 +144,8 @@ public final class LocalServer implements AutoCloseable {
                 return;
             } catch (IOException | OutOfMemoryError e) {
                 if (listener.isOpen()) {
-                    LockSupport.parkNanos(AFTER_FAILURE.toNanos()); // out of descriptors or memory, most likely: they
-                    // come back, and turning at full speed helps nobody
+                    LockSupport.parkNanos(AFTER_FAILURE.toNanos()); // probably out of file descriptors or memory,
+                    // so back off instead of spinning.
                 }
             }
         }
@@ -166,13 +170,13 @@ public final class LocalServer implements AutoCloseable {
         try (connection) {
             service.serve(this, connection);
         } catch (IOException e) {
-            // The client went away or took too long. Nobody is left to be told, and the node goes on.
+            // The client disconnected or timed out, so there is no one to report this to.
         } finally {
             connections.remove(connection);
         }
     }
 
-    /** Runs a blocking step; a connection that holds it up beyond our patience is closed, which ends the step. */
+    /** Runs a blocking step. If it exceeds the timeout, the connection is closed, which aborts the step. */
     public <T> T within(SocketChannel connection, Step<T> step) throws IOException {
         Connections.Wait wait = connections.beginWait(connection);
         ScheduledFuture<?> stall;
@@ -187,7 +191,7 @@ public final class LocalServer implements AutoCloseable {
                     patience.toMillis(),
                     TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            throw new IOException("the node stops", e);
+            throw new IOException("the node is shutting down", e);
         }
         try {
             return step.run();
@@ -198,14 +202,17 @@ public final class LocalServer implements AutoCloseable {
         }
     }
 
-    /** Closes a connection if its client has held up the current step for a second. For a service whose other clients wait for that one. */
+    /**
+     * Closes a connection if its client has delayed the current step for a second. Use this when other clients are
+     * waiting for that one.
+     */
     public void closeIfStalled(SocketChannel connection) throws IOException {
         if (connections.isStalled(connection)) {
             connection.close();
         }
     }
 
-    /** Stops listening, removes the socket if it is still ours, and lets go of whoever is connected. */
+    /** Stops listening, removes the socket file unless another process has replaced it, and closes all connections. */
     @Override
     public void close() throws IOException {
         address.close();

@@ -18,7 +18,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 
-/** A file of mode 0600: whenever a write is cut off, what is read afterwards is the content of before or the new one. */
+/**
+ * A file with mode 0600 that is replaced atomically: after an interrupted write, it holds either the old or the new
+ * content.
+ */
 public final class PrivateFile {
     private static final Set<PosixFilePermission> PRIVATE =
             Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
@@ -28,8 +31,8 @@ public final class PrivateFile {
     private final int longest;
 
     /**
-     * @param file in a directory that is there, and that only the node's user can write to
-     * @param longest in bytes
+     * @param file the path, in an existing directory that only the node's user can write to
+     * @param longest the maximum file size, in bytes
      */
     public PrivateFile(Path file, int longest) {
         this.longest = longest;
@@ -40,8 +43,8 @@ public final class PrivateFile {
     /**
      * Reads the whole file.
      *
-     * @return empty: there is none
-     * @throws IOException if it is too long, or others may have changed it
+     * @return the content, or empty if the file does not exist
+     * @throws IOException if the file is too large, or its permissions would have let others modify it
      */
     public Optional<byte[]> read() throws IOException {
         PosixFileAttributes attributes;
@@ -49,37 +52,37 @@ public final class PrivateFile {
             attributes = Files.readAttributes(file, PosixFileAttributes.class, NOFOLLOW_LINKS);
         } catch (NoSuchFileException e) {
             if (Files.notExists(file.resolveSibling("."))) {
-                throw new IOException("directory " + file.getParent() + " is not there: make it", e);
+                throw new IOException("directory " + file.getParent() + " does not exist: create it", e);
             }
             return Optional.empty();
         }
         if (!attributes.isRegularFile()) {
-            throw new IOException("no plain file");
+            throw new IOException("not a regular file");
         }
         if (!PRIVATE.containsAll(attributes.permissions())) {
             throw new IOException("mode " + PosixFilePermissions.toString(attributes.permissions())
-                    + ", where rw------- is needed: others may have changed it (chmod 600, if they have not)");
+                    + ", expected rw-------: other users may have changed it (if they have not, run chmod 600)");
         }
         try (var in = Files.newInputStream(file, READ, NOFOLLOW_LINKS)) {
             byte[] content = in.readNBytes(longest + 1);
             if (content.length > longest) {
-                throw new IOException("longer than the " + longest + " bytes that it may have");
+                throw new IOException("larger than the maximum of " + longest + " bytes");
             }
             return Optional.of(content);
         }
     }
 
-    /** Replaces the file. When this returns, the new content outlives a crash. */
+    /** Replaces the file. When this method returns, the new content survives a crash. */
     public void write(byte[] content) throws IOException {
         try {
             replace(content);
-        } catch (IOException e) { // "No space left on device" alone does not say which
+        } catch (IOException e) { // "No space left on device" alone does not name the file
             throw new IOException("cannot write " + file + ": " + e.getMessage(), e);
         }
     }
 
     private void replace(byte[] content) throws IOException {
-        Files.deleteIfExists(temporary); // what a write that was cut off left
+        Files.deleteIfExists(temporary); // left over from an interrupted write
         try (var channel =
                 FileChannel.open(temporary, Set.of(CREATE_NEW, WRITE), PosixFilePermissions.asFileAttribute(PRIVATE))) {
             var rest = ByteBuffer.wrap(content);

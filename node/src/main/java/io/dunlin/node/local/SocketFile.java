@@ -18,13 +18,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of a Unix socket: for its owner alone, from its first moment on.
+ * The file of a Unix socket that only its owner can access, from the moment it is created.
  *
- * <p>bind(2) makes it with the process's umask, and a mode set afterwards leaves a moment in which anyone may connect. So it is made inside
- * a new directory of mode 0700, gets its mode there, and is then renamed into place, which also replaces a dead node's file in one step.
+ * <p>bind(2) applies the process's umask, and changing the mode afterwards leaves a window in which anyone can connect.
+ * The socket is therefore bound inside a new directory with mode 0700, given its mode there, and then renamed into
+ * place. The rename also replaces a crashed node's stale socket atomically.
  */
 public final class SocketFile implements AutoCloseable {
-    /** Of "/.12345678/s", at most: a name like "/a" is shorter. */
+    /**
+     * The most bytes by which the temporary path, which ends in "/.12345678/s", exceeds the final path, which ends in
+     * at least "/a".
+     */
     public static final int HIDDEN_PLACE_LENGTH = 10;
 
     private final Path path;
@@ -41,19 +45,20 @@ public final class SocketFile implements AutoCloseable {
     }
 
     /**
-     * What a socket is called to people who are told that it cannot be had.
+     * Describes a socket for error messages.
      *
-     * @param name such as "control socket"
-     * @param setting by which it gets another directory
-     * @param another what a second node is to be given
+     * @param name the socket's role, such as "control socket"
+     * @param setting the setting that changes its location
+     * @param another what a second node must be given to avoid the conflict
      */
     public record Purpose(String name, String setting, String another) {}
 
     /**
-     * Has a socket bound where nobody listens.
+     * Binds a socket at a path where no process is listening.
      *
-     * @param random for a hidden name, which is not to be another's
-     * @throws SocketTakenException a live process listens at {@code path}, something that is no socket is there, or it may not be written to
+     * @param random the source of a unique name for the temporary directory
+     * @throws SocketTakenException if a process is listening at {@code path}, a file that is not a socket exists there,
+     *     or the directory is not writable
      */
     public static SocketFile bind(Path path, Purpose purpose, RandomGenerator random, Binding binding)
             throws IOException {
@@ -61,7 +66,7 @@ public final class SocketFile implements AutoCloseable {
         Path directory = path.toAbsolutePath().getParent();
         if (directory == null) {
             throw new SocketTakenException(
-                    purpose.name() + " path " + path + " is a directory: name a file in it", null);
+                    purpose.name() + " path " + path + " is a directory: specify a file in it", null);
         }
         var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
         Path nursery;
@@ -70,8 +75,8 @@ public final class SocketFile implements AutoCloseable {
             nursery = Files.createDirectory(directory.resolve(hiddenName(random)), ownerOnly);
         } catch (IOException e) {
             throw new SocketTakenException(
-                    "cannot make the " + purpose.name() + " " + path + ": " + reason(e)
-                            + ": name a place you may write to (" + purpose.setting() + ")",
+                    "cannot create the " + purpose.name() + " " + path + ": " + reason(e)
+                            + ": specify a writable location (" + purpose.setting() + ")",
                     e);
         }
         Path made = nursery.resolve("s");
@@ -87,7 +92,10 @@ public final class SocketFile implements AutoCloseable {
         }
     }
 
-    /** Short, for the kernel's limit counts every byte; eight random digits do not meet by chance. */
+    /**
+     * Returns a name for the temporary directory. It is short because the kernel limits the length of socket paths;
+     * eight random hex digits make collisions unlikely.
+     */
     private static String hiddenName(RandomGenerator random) {
         return "." + HexFormat.of().toHexDigits(random.nextInt());
     }
@@ -100,13 +108,13 @@ public final class SocketFile implements AutoCloseable {
                 .isOther()) {
             throw new SocketTakenException(
                     purpose.name() + " path " + path + " is taken by a "
-                            + (Files.isDirectory(path) ? "directory" : "file") + ": remove it, or name another path",
+                            + (Files.isDirectory(path) ? "directory" : "file") + ": remove it, or specify another path",
                     null);
         }
         try (var probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             probe.connect(UnixDomainSocketAddress.of(path));
         } catch (IOException e) {
-            return; // nobody listens: a node that died left it behind
+            return; // no process is listening, so the socket is stale
         }
         throw new SocketTakenException(
                 "a running node listens on the " + purpose.name() + " " + path + ": stop it, or give this one "
@@ -114,7 +122,7 @@ public final class SocketFile implements AutoCloseable {
                 null);
     }
 
-    /** Whether nobody listens at a socket that is there: a node that was killed left it behind. */
+    /** Returns whether a socket file exists but refuses connections, as happens after its node was killed. */
     public static boolean isDead(Path socket) {
         try (var probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             probe.connect(UnixDomainSocketAddress.of(socket));
@@ -122,7 +130,7 @@ public final class SocketFile implements AutoCloseable {
         } catch (ConnectException e) {
             return true;
         } catch (IOException e) {
-            return false; // another user's, perhaps
+            return false; // the socket may belong to another user
         }
     }
 
@@ -139,7 +147,7 @@ public final class SocketFile implements AutoCloseable {
                 .fileKey();
     }
 
-    /** Removes the file, unless another process has put its own there. */
+    /** Removes the file, unless another process has replaced it. */
     @Override
     public void close() throws IOException {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)

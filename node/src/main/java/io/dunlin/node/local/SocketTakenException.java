@@ -3,7 +3,7 @@ package io.dunlin.node.local;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A Unix socket cannot be where it is to be. The message says why, and what to do about it. */
+/** Thrown when a Unix socket cannot be created at the requested path. The message gives the cause and the remedy. */
 public final class SocketTakenException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -1,7 +1,9 @@
 /**
- * What Dunlin's programs have on their own host: Unix sockets, with who may be connected for how long, and HTTP on them; and files that a crash leaves whole.
+ * Host-local facilities for Dunlin's programs: Unix socket servers with connection limits and timeouts, minimal HTTP,
+ * and crash-safe files.
  *
- * <p>Only {@code io.dunlin.node} is exported to all. Here {@code public} means for Dunlin's own modules, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve Dunlin's own modules, and may
+ * change in any version.
  */
 @NullMarked
 package io.dunlin.node.local;

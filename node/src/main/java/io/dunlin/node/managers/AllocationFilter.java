@@ -20,15 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Withholds gossiped endpoint and service rows that contradict the managers' allocations (docs/adr/0039).
- *
  * <ol>
- *   <li>{@link #filter} checks each row when it arrives, and remembers it whatever the result.
- *   <li>{@link #update} checks all rows again when the allocations change, and adds or removes those whose result
- *       differs. So the order in which an announcement and its allocation arrive does not matter.
- *   <li>{@link #report} names each row once that is still refused after {@link #GRACE}.
+ *   <li>{@link #filter} checks each row when it arrives, and remembers it regardless of the result.
+ *   <li>{@link #update} rechecks all rows when the allocations change, and adds or removes those whose result differs.
+ *       The order in which an announcement and its allocation arrive therefore does not matter.
+ *   <li>{@link #report} reports, once, each row that is still rejected after {@link #GRACE}.
  * </ol>
  *
- * <p>It holds one entry per row of the gossip tables, which have their own limits. Not thread-safe.
+ * <p>The filter holds one entry per row of the gossip tables, which have their own limits. Not thread-safe.
  */
 final class AllocationFilter {
     /** Gossip and the managers' updates race in every healthy swarm, so a shorter disagreement is not reported. */
@@ -37,7 +36,7 @@ final class AllocationFilter {
     private final String self;
     private final Map<RowId, Entry> rows = new HashMap<>();
 
-    /** When each refused row that is not reported yet was first refused, in nanoseconds. */
+    /** The time at which each rejected but unreported row was first rejected, in nanoseconds. */
     private final Map<RowId, Long> unreported = new LinkedHashMap<>();
 
     private Allocations allocations;
@@ -51,8 +50,8 @@ final class AllocationFilter {
     /**
      * The result of checking a row.
      *
-     * @param admitted what the node may see of the row; null if nothing
-     * @param refusal why that is not the whole row; empty if it is
+     * @param admitted the part of the row that is passed to the node, or null if none is
+     * @param refusal the reason why all or part of the row is withheld, or an empty string
      */
     private record Verdict(@Nullable Row admitted, String refusal) {}
 
@@ -64,7 +63,7 @@ final class AllocationFilter {
         this.allocations = allocations;
     }
 
-    /** Returns what the node may learn of a batch of gossip. */
+    /** Returns the updates of a gossip batch that may be passed to the node. */
     List<News> filter(List<News> batch, long nowNanos) {
         var passed = new ArrayList<News>(batch.size());
         for (News news : batch) {
@@ -88,7 +87,7 @@ final class AllocationFilter {
         return passed;
     }
 
-    /** Switches to other allocations, and returns the changes that follow for the node. */
+    /** Replaces the allocations, and returns the resulting updates for the node. */
     List<News> update(Allocations latest, long nowNanos) {
         allocations = latest;
         var changes = new ArrayList<News>();
@@ -102,7 +101,7 @@ final class AllocationFilter {
                         verdict.admitted() == null ? changes : additions);
             }
         }
-        changes.addAll(additions); // last, so that an address that moves does not count as a conflict
+        changes.addAll(additions); // additions come last, so that a moved address does not count as a conflict
         return changes;
     }
 
@@ -153,7 +152,7 @@ final class AllocationFilter {
         }
     }
 
-    /** A malformed row passes, because the node refuses and counts it under that reason. */
+    /** Checks a row. A malformed row passes, so that the node rejects and counts it as malformed. */
     private Verdict check(Row row) {
         return (row.table().equals(EndpointRecord.TABLE)
                         ? EndpointRecord.decode(row.value()).map(endpoint -> check(row, endpoint))
@@ -183,7 +182,8 @@ final class AllocationFilter {
         if (allowed.size() == claimed.size()) {
             return new Verdict(row, "");
         }
-        // The address is the node's own, so the endpoint stays reachable. It only gets none of the service's traffic.
+        // The address belongs to that node, so the endpoint stays reachable; it just receives none of the service's
+        // traffic.
         return new Verdict(
                 new Row(
                         row.table(),

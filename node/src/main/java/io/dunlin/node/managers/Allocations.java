@@ -5,16 +5,16 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 
 /**
- * What a swarm's managers allow each node to announce. An immutable snapshot. Everything is allowed in a network whose
- * allocations this node has not received.
+ * An immutable snapshot of what a swarm's managers allow each node to announce. Everything is allowed in a network
+ * whose allocations this node has not received.
  */
 public interface Allocations {
-    /** Whether the address is allocated to an endpoint of that node. */
+    /** Returns whether the address is allocated to an endpoint of the given node. */
     boolean mayUse(String node, Vni network, IpAddress address);
 
-    /** Whether that node's endpoints may be backends of the service. */
+    /** Returns whether the given node's endpoints may be backends of the service. */
     boolean mayServe(String node, Vni network, String service);
 
-    /** Whether that node may announce this definition of a service. */
+    /** Returns whether the given node may announce this definition of a service. */
     boolean mayDefine(String node, Vni network, ServiceSpec service);
 }

@@ -11,10 +11,11 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Runs an {@link AllocationFilter} between gossip and the node. Its own thread applies new allocations, because the
+ * Runs an {@link AllocationFilter} between gossip and the node. A dedicated thread applies new allocations, because the
  * thread that receives them must not wait for the node's lock.
  *
- * <p>Thread-safe. Its lock is held while the node learns, which keeps changes in order; the node never takes that lock.
+ * <p>Thread-safe. This object's lock is held while updates are delivered, which keeps them in order; the node never
+ * takes that lock.
  */
 public final class CheckedGossip {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
@@ -65,7 +66,7 @@ public final class CheckedGossip {
         return checked;
     }
 
-    /** Passes on what is allowed of a batch of gossip. */
+    /** Delivers the permitted updates of a gossip batch to the node. */
     public synchronized void learn(List<News> batch) {
         deliver(filter.filter(batch, nanoClock.getAsLong()));
     }
@@ -93,7 +94,7 @@ public final class CheckedGossip {
                 deliver(filter.update(managers.allocations(), nanoClock.getAsLong()));
             }
             filter.report(nanoClock.getAsLong(), refused);
-        } catch (RuntimeException | Error e) { // if the thread ended, no later allocation would take effect
+        } catch (RuntimeException | Error e) { // if the thread exited, no later allocation would take effect
             errors.record("checking gossip against the managers' allocations", e);
         }
     }

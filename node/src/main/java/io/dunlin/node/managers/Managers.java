@@ -5,18 +5,21 @@ import io.dunlin.node.addresses.AddressCluster;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.function.LongSupplier;
 
-/** The managers of a node's swarm. They decide what nodes without managers decide among themselves. Any thread. */
+/**
+ * A node's interface to the managers of its swarm, which make the decisions that nodes without managers reach through
+ * gossip. Thread-safe.
+ */
 public interface Managers {
     /**
-     * Returns the authority for the VNIs and subnets of networks, and the addresses of endpoints.
+     * Returns the allocator for the VNIs and subnets of networks, and the addresses of endpoints.
      *
      * @param dataPath the node's own address on the underlay
-     * @param cluster the nodes that gossip
-     * @param nanoClock monotonic
+     * @param cluster the view of the gossip cluster
+     * @param nanoClock a monotonic clock
      */
     AddressAuthority addresses(IpAddress dataPath, AddressCluster cluster, LongSupplier nanoClock);
 
-    /** Returns the allocations that this node received last. Does not block, and needs no manager. */
+    /** Returns the allocations that this node received most recently. Does not block or contact a manager. */
     Allocations allocations();
 
     /**
@@ -26,12 +29,14 @@ public interface Managers {
      */
     Runnable watchAllocations(Runnable listener);
 
-    /** Whether a node was removed from the swarm, and is to get no more keys. */
+    /** Returns whether a node has been removed from the swarm, and so must not receive new keys. */
     boolean isRemoved(String node);
 
-    /** Runs something whenever the swarm's keys have to turn at once, and this node has to see to it. */
+    /**
+     * Registers the action to run when the swarm needs an immediate key rotation and this node is responsible for it.
+     */
     void turnKeysBy(Runnable turn);
 
-    /** Asks for nothing more. The swarm keeps what the node had. Idempotent. */
+    /** Stops sending requests to the managers. The node's allocations remain in the swarm's state. Idempotent. */
     void stop();
 }

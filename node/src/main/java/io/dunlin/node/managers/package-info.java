@@ -1,4 +1,7 @@
-/** What a node of a swarm needs of its managers. A node without managers has nothing of this. */
+/**
+ * The interfaces through which a swarm node uses its managers, and the filter that checks gossip against their
+ * allocations. Nodes without managers do not use this package.
+ */
 @NullMarked
 package io.dunlin.node.managers;
 

@@ -11,11 +11,12 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
 
 /**
- * Workloads whose questions for names the node answers whichever server they go to. Their resolver is a container engine's, which asks the servers of its host and knows no gateway address.
- * Changed under the node's lock, read by workers.
+ * The workloads whose DNS queries the node intercepts, whichever server they are sent to. These workloads use a
+ * container engine's resolver, which queries the host's servers and does not know the gateway address. Modified under
+ * the node's lock, and read by the workers.
  */
 public final class AnsweredAnywhere {
-    /** Replaced as a whole. */
+    /** An immutable snapshot that is replaced on each change. */
     private volatile AddressMap<Boolean> workloads = AddressMap.empty();
 
     void add(Vni network, List<IpAddress> addresses) {
@@ -30,7 +31,7 @@ public final class AnsweredAnywhere {
         workloads = edit.commit();
     }
 
-    /** Whether a checked packet to an address beyond the network is such a question. */
+    /** Returns whether a validated packet to an external address is a DNS query to intercept. */
     boolean isQuestion(PacketBatch batch, int index, int vni) {
         AddressMap<Boolean> now = workloads;
         int transport = batch.transport(index);
@@ -38,7 +39,8 @@ public final class AnsweredAnywhere {
             return false;
         }
         int protocol = batch.protocol(index);
-        boolean hasPorts = protocol == IpProtocol.UDP || protocol == IpProtocol.TCP; // which have them at one place
+        // both have the ports at the same offset
+        boolean hasPorts = protocol == IpProtocol.UDP || protocol == IpProtocol.TCP;
         if (!hasPorts || UdpHeader.destinationPort(batch.memory(), transport) != NameAnswer.PORT) {
             return false;
         }

@@ -20,28 +20,30 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names at the gateway address, for the packets of one worker: what the network knows is answered in the packet's place, over UDP and TCP; what it
- * does not know is asked upstream, and its answer becomes a packet between two later batches.
+ * One worker's DNS server at the gateway address, over UDP and TCP. A query for one of the network's names is replaced
+ * in place by its response. Other queries are forwarded upstream, and their responses are injected later, between two
+ * batches.
  *
- * <p>Worker's thread. Allocates where a query leaves the data path, and for connections.
+ * <p>Confined to the worker's thread. Allocates only for forwarded queries and TCP connections.
  */
 public final class GatewayNames {
-    /** What became of a packet. */
+    /** The result of processing a packet. */
     public enum Outcome {
-        /** It goes back to where it came from. */
+        /** The packet has been replaced with a response for its sender. */
         ANSWERED,
-        /** It is used up: an answer comes later, or there is nothing to be said. */
+        /** The packet was consumed. A response may follow later. */
         TAKEN,
-        /** It is as before: nothing about names. */
+        /** The packet is not DNS traffic, and is unchanged. */
         NO_NAME
     }
 
     /**
-     * An answer that came later.
+     * A response that is delivered asynchronously.
      *
-     * @param vni the network of the workload that asked
-     * @param asker its address
-     * @param packet appends it to a batch that is not full, on the worker's thread. Its index; negative if nobody waits for it any more
+     * @param vni the network of the querying workload
+     * @param asker the workload's address
+     * @param packet appends the response to a batch that is not full, on the worker's thread. It returns the packet's
+     *     index, or a negative value if the response is no longer awaited
      */
     public record Late(int vni, IpAddress asker, ToIntFunction<PacketBatch> packet) {}
 
@@ -55,12 +57,12 @@ public final class GatewayNames {
     private final Consumer<Late> later;
 
     /**
-     * @param directory what is known now
-     * @param workloads says whose names a workload may ask for beside those of the network it asks in
-     * @param anywhere whose questions to other servers are answered, too
-     * @param forwarder asks others
-     * @param random that nobody can foretell
-     * @param later has an answer taken by the worker between two batches; any thread's to call
+     * @param directory supplies the current names
+     * @param workloads the other networks whose names each workload may resolve
+     * @param anywhere the workloads whose queries to other servers are intercepted
+     * @param forwarder forwards queries to the upstream servers
+     * @param random an unpredictable random source
+     * @param later hands a response to the worker for delivery between two batches; may be called on any thread
      */
     public GatewayNames(
             Supplier<ServiceDirectory> directory,
@@ -79,15 +81,16 @@ public final class GatewayNames {
         this.later = later;
     }
 
-    /** Whether a checked packet to an address beyond the network is a question that the node answers in the place of the server that was asked. */
+    /** Returns whether a validated packet to an external address is a DNS query that the node intercepts. */
     public boolean isAsked(PacketBatch batch, int index, int vni) {
         return anywhere.isQuestion(batch, index, vni);
     }
 
     /**
-     * Takes a checked packet to a gateway address, if it is about names.
+     * Processes a validated packet to a gateway address, if it is DNS traffic.
      *
-     * @param endpoint what stands for the endpoint that sent it, which has a share of what can be under way: the same for all its addresses
+     * @param endpoint the identity of the sending endpoint, which is the same for all its addresses and is used to
+     *     limit its share of pending queries
      */
     public Outcome answer(
             PacketBatch batch, int index, Object endpoint, ForwardingTable.Network network, long nowNanos) {
@@ -144,7 +147,7 @@ public final class GatewayNames {
         return outcome == NameStreams.Outcome.REPLY ? Outcome.ANSWERED : Outcome.TAKEN;
     }
 
-    /** How an answer, or that there is none, becomes a packet of a batch. */
+    /** Appends an upstream response to a batch, or a failure response if it is null. */
     private interface Packet {
         int append(PacketBatch batch, byte @Nullable [] answer);
     }
@@ -160,7 +163,8 @@ public final class GatewayNames {
         }
         counters.add(Counter.NAMES_ASKED_UPSTREAM, 1);
         if (!forwarder.forward(endpoint, query, isStream, answered)) {
-            answered.accept(null); // too much is under way: said like all else that takes time, after this batch
+            // too many pending queries; the failure is delivered after this batch, like any upstream result
+            answered.accept(null);
         }
     }
 

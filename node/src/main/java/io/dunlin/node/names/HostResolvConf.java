@@ -17,31 +17,31 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the host's resolv.conf says now: it is looked at whenever it is asked for, and read again when it is another file or has changed. So a host that
- * moves to another network takes its workloads with it, as it does its own programs. One that cannot be read counts as it was, and at first as empty.
- * Any thread.
+ * The current contents of the host's resolv.conf. The file is checked on every access, and reread if it was replaced or
+ * modified. When the host moves to another network, its workloads therefore follow like its own programs. If the file
+ * cannot be read, the previous contents remain in effect, which are initially empty. Thread-safe.
  */
 final class HostResolvConf {
-    /** More than a resolv.conf has. */
+    /** The read limit, which exceeds the size of any real resolv.conf. */
     private static final int MAX_BYTES = 65_536;
 
     private final Path file;
     private final String node;
 
-    /** Replaced, never changed. Of threads that find the same change each reads it. */
+    /** An immutable snapshot. Threads that detect the same change may each reread the file. */
     private volatile Seen seen;
 
-    /** What tells a file from another, and from itself before. */
+    /** The attributes that change when a file is replaced or modified. */
     private record Stamp(
             FileTime modified, long bytes, @Nullable Object key) {}
 
-    /** @param stamp null: the file was not to be had */
+    /** @param stamp the file's attributes, or null if they could not be read */
     private record Seen(@Nullable Stamp stamp, String text, UpstreamConfig upstream, List<String> search) {}
 
     /**
-     * Reads it for the first time.
+     * Reads the file for the first time.
      *
-     * @param node whose log lines it writes
+     * @param node the node's name, for log messages
      */
     HostResolvConf(Path file, String node) {
         this.file = file;
@@ -49,16 +49,16 @@ final class HostResolvConf {
         this.seen = look(stamp(), "");
     }
 
-    /** Whom to ask, and how long. */
+    /** Returns the upstream servers and their timeouts. */
     UpstreamConfig upstream() {
         Seen now = current();
-        // An interface may come later than the line that names it, or come again with another index.
+        // An interface may appear after the line that names it, or reappear with another index.
         return now.text().contains("%")
                 ? ResolvConf.upstream(now.text(), HostResolvConf::interfaceIndex, _ -> {})
                 : now.upstream();
     }
 
-    /** What the host tries behind a short name. */
+    /** Returns the host's search domains. */
     List<String> search() {
         return current().search();
     }
@@ -91,19 +91,21 @@ final class HostResolvConf {
         }
     }
 
-    /** @param now from before it is read: what is written meanwhile is found the next time */
+    /**
+     * @param now the attributes from before the read, so that a concurrent modification is detected on the next access
+     */
     private Seen look(@Nullable Stamp now, String before) {
         String text = before;
         try (var in = Files.newInputStream(file)) {
             text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            LOG.warn("node {}: {} cannot be read, and counts as it was", node, file, e);
+            LOG.warn("node {}: cannot read {}; keeping its previous contents", node, file, e);
         }
         UpstreamConfig upstream = ResolvConf.upstream(
                 text,
                 HostResolvConf::interfaceIndex,
-                line -> LOG.info("node {}: {}: left out \"{}\"", node, file, line));
-        LOG.info("node {}: names that its networks do not know are asked of {}", node, upstream.servers());
+                line -> LOG.info("node {}: {}: ignoring \"{}\"", node, file, line));
+        LOG.info("node {}: forwarding external DNS queries to {}", node, upstream.servers());
         return new Seen(now, text, upstream, ResolvConf.parse(text, _ -> {}).search());
     }
 }

@@ -20,17 +20,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resolv.conf of the namespaces that a node has endpoints in. Where a namespace has several, the file names the gateway of the one that came
- * first, and of the next when that leaves, which programs that run see too. A file that cannot be written is no reason not to attach the endpoint: it is reported, and
- * retried until the disk accepts it. Thread-safe.
+ * Maintains the resolv.conf of each named namespace in which the node has endpoints. If a namespace has several, the
+ * file names the gateway of the oldest, and is updated when that endpoint is detached, in a way that running programs
+ * also see. A failed write does not prevent attaching the endpoint; it is reported and retried until it succeeds.
+ * Thread-safe.
  */
 final class NamespaceFiles {
-    /** Where ip-netns(8) keeps namespaces by name. One that is elsewhere has no file that anybody would read. */
+    /**
+     * The directories in which ip-netns(8) keeps named namespaces. No program would read a file for any other
+     * namespace.
+     */
     private static final List<Path> NAMED = List.of(Path.of("/run/netns"), Path.of("/var/run/netns"));
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** An endpoint's name is unique in its network alone. */
+    /** Identifies an endpoint, whose name is unique only within its network. */
     private record Name(Vni network, String endpoint) {}
 
     private record Content(List<IpAddress> nameservers, List<String> search) {}
@@ -51,30 +55,35 @@ final class NamespaceFiles {
         this.errors = errors;
     }
 
-    /** What killed nodes left is seen by programs that run, until their namespace has an endpoint again. */
+    /**
+     * Sets aside the files left by killed nodes. Running programs keep seeing them until their namespace has an
+     * endpoint again.
+     */
     synchronized void setAsideAbandoned() {
         try {
             files.setAsideAbandoned();
         } catch (IOException e) {
-            errors.record("a resolv.conf that a killed node left stays", e);
+            errors.record("cannot clean up a resolv.conf left by a killed node", e);
         }
     }
 
-    /** Stops the retries, and removes what killed nodes left where no endpoint came. */
+    /**
+     * Stops the retries, and removes the files left by killed nodes in namespaces that did not get an endpoint again.
+     */
     synchronized void close() {
         retries.shutdownNow();
         try {
             files.removeAbandoned();
         } catch (IOException e) {
-            errors.record("a resolv.conf that a killed node left stays", e);
+            errors.record("cannot clean up a resolv.conf left by a killed node", e);
         }
     }
 
     /**
-     * An endpoint is there.
+     * Registers an attached endpoint.
      *
-     * @param nameservers that it can ask
-     * @param search what short names are tried with behind them
+     * @param nameservers the DNS servers that the endpoint can reach
+     * @param search the search domains
      */
     synchronized void attached(Vni network, EndpointSpec endpoint, List<IpAddress> nameservers, List<String> search) {
         String namespace = namespaceOf(endpoint);
@@ -89,7 +98,7 @@ final class NamespaceFiles {
         }
     }
 
-    /** It is no more. */
+    /** Unregisters a detached endpoint. */
     synchronized void detached(Vni network, EndpointSpec endpoint) {
         String namespace = namespaceOf(endpoint);
         var endpoints = namespace == null ? null : byNamespace.get(namespace);
@@ -108,7 +117,7 @@ final class NamespaceFiles {
         }
     }
 
-    /** Null if it has no name. */
+    /** Returns the name of the endpoint's namespace, or null if it is not a named namespace. */
     private static @Nullable String namespaceOf(EndpointSpec endpoint) {
         if (!(endpoint.place() instanceof EndpointSpec.Place.NamespacePath(Path path))) {
             return null;
@@ -153,7 +162,7 @@ final class NamespaceFiles {
         try {
             files.change(namespace, content.nameservers(), content.search());
         } catch (IOException e) {
-            errors.record("the resolv.conf of namespace " + namespace + " names a gateway that is gone", e);
+            errors.record("cannot update the stale gateway in the resolv.conf of namespace " + namespace, e);
         }
     }
 
@@ -161,7 +170,7 @@ final class NamespaceFiles {
         try {
             files.remove(namespace);
         } catch (IOException e) {
-            errors.record("the resolv.conf of namespace " + namespace + " stays", e);
+            errors.record("cannot remove the resolv.conf of namespace " + namespace, e);
         }
     }
 }

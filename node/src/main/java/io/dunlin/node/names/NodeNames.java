@@ -28,8 +28,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node has once for the names of all its networks: whom it asks upstream, and the files by which workloads find their gateway. What the
- * workers have is {@link GatewayNames}. Under the node's lock, but for the answers of others, which come on threads of their own.
+ * The DNS state that all networks of a node share: the upstream forwarder, and the resolv.conf files that point
+ * workloads to their gateway. Each worker has its own {@link GatewayNames}. Guarded by the node's lock, except for
+ * upstream responses, which arrive on their own threads.
  */
 public final class NodeNames implements AutoCloseable {
     private static final Path HOST_FILE = Path.of("/etc/resolv.conf");
@@ -37,20 +38,23 @@ public final class NodeNames implements AutoCloseable {
     private final Supplier<ServiceDirectory> directory;
     private final RandomGenerator random;
     private final Forwarder forwarder;
-    /** What the host tries behind a short name, as it is when it is asked. */
+    /** Supplies the host's current search domains. */
     private final Supplier<List<String>> search;
 
     private final @Nullable NamespaceFiles files;
     private final WorkloadNetworks workloads = new WorkloadNetworks();
     private final AnsweredAnywhere anywhere = new AnsweredAnywhere();
 
-    /** Those of all networks of this node, which is not to ask itself; upstream threads look at them. */
+    /**
+     * The gateway addresses of all networks, which must never be used as upstream servers. Also read by the upstream
+     * threads.
+     */
     private final Map<Vni, List<IpAddress>> gateways = new ConcurrentHashMap<>();
 
     /**
-     * @param directory what names there are, as they are when it is asked
-     * @param random that several threads may use, and nobody can foretell
-     * @param nanoClock monotonic
+     * @param directory supplies the current names
+     * @param random a thread-safe, unpredictable random source
+     * @param nanoClock a monotonic clock
      */
     public NodeNames(
             NodeConfig node,
@@ -70,7 +74,7 @@ public final class NodeNames implements AutoCloseable {
         } else {
             upstream = () -> given;
             search = List::of;
-            LOG.info("node {}: names that its networks do not know are asked of {}", node.name(), given.servers());
+            LOG.info("node {}: forwarding external DNS queries to {}", node.name(), given.servers());
         }
         this.forwarder = new Forwarder(
                 upstream.get(),
@@ -93,16 +97,16 @@ public final class NodeNames implements AutoCloseable {
     }
 
     /**
-     * What a worker answers by.
+     * Creates the DNS server of one worker.
      *
-     * @param counters the worker's
-     * @param later as of {@link GatewayNames}
+     * @param counters the worker's counters
+     * @param later receives asynchronous responses; see {@link GatewayNames}
      */
     public GatewayNames forWorker(Counters counters, Consumer<GatewayNames.Late> later) {
         return new GatewayNames(directory, workloads, anywhere, forwarder, random, counters, later);
     }
 
-    /** The node takes part in a network, and answers at these addresses. */
+    /** Registers a network and the gateway addresses at which the node serves DNS. */
     public void opened(Vni network, List<IpAddress> gatewaysOfNetwork) {
         gateways.put(network, List.copyOf(gatewaysOfNetwork));
     }
@@ -112,10 +116,10 @@ public final class NodeNames implements AutoCloseable {
     }
 
     /**
-     * An endpoint is there: the resolv.conf of its namespace names the gateways.
+     * Registers an attached endpoint, and points the resolv.conf of its namespace to the gateways.
      *
-     * @param isAnsweredAnywhere whether the node answers its questions to other servers, too
-     * @param reachable the gateways that the endpoint reaches
+     * @param isAnsweredAnywhere whether the endpoint's queries to other servers are intercepted
+     * @param reachable the gateways that the endpoint can reach
      */
     public void attached(
             Vni vni,
@@ -140,7 +144,7 @@ public final class NodeNames implements AutoCloseable {
         }
     }
 
-    /** Gives up what is asked upstream; workers hear of that, if they still run. */
+    /** Cancels the pending upstream queries. Workers that are still running are notified. */
     @Override
     public void close() {
         forwarder.close();

@@ -14,16 +14,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which networks a workload is in beside the one whose gateway it asks: the endpoints of one network namespace are one workload's. Changed under the node's lock,
- * read by workers.
+ * Tracks the workloads that are attached to several networks, so that one gateway can resolve the names of all of them.
+ * The endpoints in one network namespace belong to one workload. Modified under the node's lock, and read by the
+ * workers.
  */
 public final class WorkloadNetworks {
     private final Map<EndpointSpec.Place, List<Attached>> byPlace = new HashMap<>();
 
-    /** The further networks of each workload that is in several, by each of its networks and addresses. Replaced as a whole. */
+    /**
+     * The other networks of each such workload, indexed by network and address. An immutable snapshot that is replaced
+     * on each change.
+     */
     private volatile AddressMap<Further> others = AddressMap.empty();
 
-    /** The further networks of a workload, and the names of all its networks as one zone, which is made once for each directory. */
+    /**
+     * A workload's other networks, and the combined zone of all its networks, which is cached per directory snapshot.
+     */
     private static final class Further {
         private final List<Vni> networks;
         private volatile @Nullable Known known;
@@ -51,7 +57,7 @@ public final class WorkloadNetworks {
     private record Attached(Vni network, String name, List<IpAddress> addresses) {}
 
     void attached(Vni network, EndpointSpec endpoint) {
-        if (!(endpoint.place() instanceof EndpointSpec.Place.InMemory)) { // these have no namespace in common
+        if (!(endpoint.place() instanceof EndpointSpec.Place.InMemory)) { // in-memory endpoints share no namespace
             List<Attached> here = byPlace.computeIfAbsent(endpoint.place(), _ -> new ArrayList<>());
             here.add(new Attached(network, endpoint.name(), endpoint.addresses()));
             revise(here, others.edit());
@@ -88,21 +94,22 @@ public final class WorkloadNetworks {
         others = edit.commit();
     }
 
-    /** Whether no workload of this node is in several networks. Any thread. */
+    /** Returns whether every workload on this node is attached to only one network. Thread-safe. */
     boolean areAllInOne() {
         return others.size() == 0;
     }
 
-    /** Lists the further networks of the workload that has this address, in the order in which it was attached to them. Any thread. */
+    /** Returns the other networks of the workload with this address, in attachment order. Thread-safe. */
     List<Vni> besides(Vni network, IpAddress address) {
         Further further = others.get(network.value(), address.high(), address.low());
         return further == null ? List.of() : further.networks;
     }
 
     /**
-     * Finds the names that a workload can ask for. Any thread; allocates only after a change of the directory.
+     * Returns the zone with all names that a workload can resolve. Thread-safe; allocates only after the directory has
+     * changed.
      *
-     * @param asked the zone of the network that it asks in
+     * @param asked the zone of the network in which the query was received
      */
     Zone zoneOf(IpAddress workload, int vni, Zone asked, ServiceDirectory now) {
         Further further = others.get(vni, workload.high(), workload.low());

@@ -1,7 +1,9 @@
 /**
- * Names as workloads ask for them: the gateway's answers, upstream servers, and the resolv.conf of namespaces.
+ * DNS for workloads: the server at the gateway address, forwarding to upstream servers, and the resolv.conf files of
+ * namespaces.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.names;

@@ -1,8 +1,10 @@
 /**
- * A packet's way through a node, stage by stage: {@link io.dunlin.node.path.OutboundPath} and {@link io.dunlin.node.path.InboundPath} are
- * where to begin. Code here runs on a worker's thread and allocates nothing per packet. What the stages look up comes in as snapshots.
+ * The stages that a packet passes through in a node. Start with {@link io.dunlin.node.path.OutboundPath} and
+ * {@link io.dunlin.node.path.InboundPath}. This code runs on worker threads and does not allocate per packet. The
+ * stages read their tables from immutable snapshots.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.path;

@@ -8,11 +8,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Who claims which address of which network. Under the node's lock. */
+/** An index of the claims to each address of each network. Guarded by the node's lock. */
 final class AddressClaims {
     private final Map<Vni, Map<IpAddress, TreeSet<Claim>>> claims = new HashMap<>();
 
-    /** Enters a claim to one of its endpoint's addresses; returns one that it rivals, if there is one. */
+    /** Adds a claim to one of its endpoint's addresses. Returns a conflicting claim, or null if there is none. */
     @Nullable
     Claim add(IpAddress address, Claim claim) {
         TreeSet<Claim> claimants = claims.computeIfAbsent(claim.endpoint().vni(), _ -> new HashMap<>())
@@ -44,14 +44,17 @@ final class AddressClaims {
         }
     }
 
-    /** The one that has the address; null if nobody claims it. */
+    /** Returns the winning claim to the address, or null if there is none. */
     @Nullable
     Claim best(Vni vni, IpAddress address) {
         TreeSet<Claim> claimants = claims.getOrDefault(vni, Map.of()).get(address);
         return claimants == null ? null : claimants.first();
     }
 
-    /** All of a network by address, the best claim first; not to be changed. */
+    /**
+     * Returns all claims in a network by address, each set with the winner first. The caller must not modify the
+     * result.
+     */
     Map<IpAddress, ? extends SortedSet<Claim>> of(Vni vni) {
         return claims.getOrDefault(vni, Map.of());
     }

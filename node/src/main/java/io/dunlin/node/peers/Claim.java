@@ -4,17 +4,18 @@ import io.dunlin.node.records.EndpointRecord;
 import java.util.Comparator;
 
 /**
- * An endpoint as its owner tells it.
+ * An endpoint as announced by its node.
  *
- * @param isHeld since its owner failed
- * @param generation of the owner's life, in which it told so
- * @param owner the node that has it
- * @param key of its row
+ * @param isHeld whether the claim is only retained because its owner has failed
+ * @param generation the generation of the owner that made the announcement
+ * @param owner the node that hosts the endpoint
+ * @param key the key of the gossip row
  */
 public record Claim(boolean isHeld, long generation, String owner, String key, EndpointRecord endpoint) {
     /**
-     * Decides which of several claimants keeps an address: the oldest one that is alive. Every node decides the same, as it goes by what the owners say. When a
-     * claim was first heard would not do: a node that joins later hears all of them at once.
+     * Orders the claims to an address so that the oldest live claimant wins. All nodes agree, because the order depends
+     * only on announced values. Arrival time would not work, because a node that joins later receives all claims at
+     * once.
      */
     public static final Comparator<Claim> BEST_FIRST = Comparator.comparing(Claim::isHeld)
             .thenComparingLong(Claim::generation)
@@ -25,7 +26,7 @@ public record Claim(boolean isHeld, long generation, String owner, String key, E
         return new Claim(true, generation, owner, key, endpoint);
     }
 
-    /** Whether both are there, and of different owners. */
+    /** Returns whether both claims are live and have different owners. */
     boolean rivals(Claim other) {
         return !isHeld && !other.isHeld && !owner.equals(other.owner);
     }

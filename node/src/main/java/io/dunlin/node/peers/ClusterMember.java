@@ -34,17 +34,21 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * A node's place in its cluster: tells the others of the node and its endpoints, and hands on what they tell.
+ * A node's gossip membership. It announces the node and its endpoints, and delivers the announcements of other nodes.
  *
- * <p>Changes come on the protocol's thread, which must not wait for the node's lock: an endpoint that is being attached holds it while the
- * operating system works. So they are queued, and a thread of our own takes them by the batch, so that a burst costs one new table. The
- * queue holds no more than the tables change meanwhile, and those have their limits.
+ * <p>Updates arrive on the gossip thread, which must not wait for the node's lock, because attaching an endpoint holds
+ * that lock during system calls. They are therefore queued, and a dedicated thread delivers them in batches, so that a
+ * burst produces only one new forwarding table. The queue is bounded only by the changes to the gossip tables, which
+ * have their own limits.
  */
 public final class ClusterMember implements AutoCloseable {
-    /** For saying goodbye, so that the others need not find out. */
+    /** The time allowed for announcing a graceful leave, which spares the others from detecting a failure. */
     static final Duration FAREWELL = Duration.ofSeconds(1);
 
-    /** Changes that are taken at once: so many that they cost little each, so few that the lock is held for some milliseconds. */
+    /**
+     * The maximum number of updates per batch: enough to amortize the cost, but few enough to hold the lock for only a
+     * few milliseconds.
+     */
     static final int MAX_BATCH = 4096;
 
     private final Gossip gossip;
@@ -54,7 +58,7 @@ public final class ClusterMember implements AutoCloseable {
     private final BlockingQueue<News> news = new LinkedBlockingQueue<>();
     private final Thread courier;
 
-    /** What is heard of the others. */
+    /** An update from another node. */
     public sealed interface News {
         record Changed(RowChange change) implements News {}
 
@@ -78,12 +82,13 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Starts the member, and tells of the node.
+     * Starts the member and announces the node.
      *
-     * @param starter of gossip, on whatever carries it
-     * @param learn takes what is heard, a batch at a time, on a thread that may wait
-     * @param messages takes user messages, on gossip's thread, which must not wait
-     * @throws IOException if it cannot listen. That nobody answers is no failure: seeds are tried for ever
+     * @param starter starts gossip on the platform's transport
+     * @param learn receives updates in batches, on a thread that may block
+     * @param messages receives user messages on the gossip thread, and must not block
+     * @throws IOException if the gossip port cannot be bound. Unreachable seeds are not an error; they are retried
+     *     indefinitely
      */
     public static ClusterMember start(
             Starter starter, GossipConfig config, NodeRecord self, Consumer<List<News>> learn, Consumer<Bytes> messages)
@@ -132,47 +137,47 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** What one batch does wrong must not end the thread: the node would hear of nothing any more. */
+    /** Delivers a batch and logs any failure. If the thread exited, the node would receive no further updates. */
     private void learn(List<News> batch, Consumer<List<News>> learn) {
         try {
             learn.accept(batch);
         } catch (RuntimeException | Error e) {
             LOG.error(
-                    "node {}: {} changes of other nodes are lost",
+                    "node {}: failed to apply {} updates from other nodes",
                     gossip.config().name(),
                     batch.size(),
                     e);
         }
     }
 
-    /** Tells all of an endpoint. */
+    /** Announces an endpoint. */
     public void announce(String name, EndpointRecord endpoint) {
         put(endpoints, RowKey.of(endpoint.vni(), name), endpoint.encode());
     }
 
-    /** Tells all that an endpoint is no more. */
-    @SuppressWarnings("FutureReturnValueIgnored") // whether they were told of it before does not matter
+    /** Withdraws the announcement of an endpoint. */
+    @SuppressWarnings("FutureReturnValueIgnored") // it does not matter whether the row existed
     public void withdraw(Vni vni, String name) {
         endpoints.remove(RowKey.of(vni, name));
     }
 
-    /** Tells all of a service. */
+    /** Announces a service. */
     public void announce(ServiceRecord service) {
         put(services, service.key(), service.encode());
     }
 
-    /** Tells no more of it. */
-    @SuppressWarnings("FutureReturnValueIgnored") // whether they were told of it before does not matter
+    /** Withdraws the announcement of a service. */
+    @SuppressWarnings("FutureReturnValueIgnored") // it does not matter whether the row existed
     public void withdrawService(String key) {
         services.remove(key);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a refusal is said, and the node goes on without
+    @SuppressWarnings("FutureReturnValueIgnored") // a refusal is logged, and the node continues without the row
     private void put(Table table, String key, Bytes value) {
         table.put(key, value).thenAccept(answer -> {
             if (answer instanceof PutResult.Refused(var reason)) {
                 LOG.warn(
-                        "node {}: the others are not told of {}: {}",
+                        "node {}: cannot announce {} to the other nodes: {}",
                         gossip.config().name(),
                         key,
                         reason);
@@ -180,114 +185,120 @@ public final class ClusterMember implements AutoCloseable {
         });
     }
 
-    /** A table whose changes this does not hand on. */
+    /** Returns a gossip table for direct access, bypassing the update queue. */
     public Table table(String name) {
         return gossip.tables().table(name);
     }
 
-    /** Tells all of a network that the node takes part in. */
+    /** Announces a network that the node is attached to. */
     public void announce(String network, NetworkRecord record) {
         put(table(NetworkRecord.TABLE), network, record.encode());
     }
 
-    /** Whether everything between members is encrypted. */
+    /** Returns whether all gossip traffic is encrypted. */
     public boolean isEncrypted() {
         return gossip.keyRing().isPresent();
     }
 
-    /** Rows of the nodes that are alive. */
+    /** Returns the gossip rows of the live nodes. */
     public List<Row> nodes() {
         return List.copyOf(nodes.rows());
     }
 
-    /** Whether a member left, or is forgotten. */
+    /** Returns whether a member has left or been forgotten. */
     public boolean isGone(String name) {
         return gossip.member(name)
                 .map(member -> member.state() == Member.State.LEFT)
                 .orElse(true);
     }
 
-    /** Whether a member is alive, and not suspected to be dead. */
+    /** Returns whether a member is alive and not suspected. */
     public boolean isWell(String name) {
         return gossip.member(name)
                 .filter(member -> member.state() == Member.State.ALIVE)
                 .isPresent();
     }
 
-    /** Sends a user message, best effort; lost if there is no such member any more. */
+    /** Sends a user message on a best-effort basis. The message is dropped if the member is unknown. */
     public void send(String name, Bytes message) {
         try {
             gossip.send(name, message);
         } catch (IllegalStateException e) {
-            LOG.debug("node {}: nothing is sent any more: {}", gossip.config().name(), e.getMessage());
+            LOG.debug("node {}: cannot send a message: {}", gossip.config().name(), e.getMessage());
         }
     }
 
-    /** Gossips by these keys with those who have them too. */
+    /** Installs the keys that gossip uses with the members that also have them. */
     public void turnKeys(List<byte[]> newestFirst) {
         try {
             gossip.turnKeys(newestFirst);
         } catch (IllegalStateException e) {
-            LOG.debug("node {}: its gossip has ended: {}", gossip.config().name(), e.getMessage());
+            LOG.debug("node {}: gossip has stopped: {}", gossip.config().name(), e.getMessage());
         }
     }
 
-    /** What went by the newest of them. */
+    /** Returns the number of messages encrypted with the newest key. */
     public long sealedByNewestKey() {
         return gossip.sealedByNewestKey();
     }
 
-    /** Sends a user message by a stream; lost if the member cannot be reached. */
-    @SuppressWarnings("FutureReturnValueIgnored") // whether it arrived its answer tells
+    /** Sends a user message over a stream. The message is lost if the member is unreachable. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the response shows whether the message arrived
     public void sendReliably(String name, Bytes message) {
         try {
             gossip.sendReliably(name, message);
         } catch (IllegalStateException e) {
-            LOG.debug("node {}: nothing is sent any more: {}", gossip.config().name(), e.getMessage());
+            LOG.debug("node {}: cannot send a message: {}", gossip.config().name(), e.getMessage());
         }
     }
 
-    /** Whether a member said goodbye, and is not forgotten yet. */
+    /** Returns whether a member has left gracefully and has not been forgotten yet. */
     public boolean hasLeft(String name) {
         return gossip.member(name)
                 .filter(member -> member.state() == Member.State.LEFT)
                 .isPresent();
     }
 
-    /** Whether it may yet hear of members that are there: seeds are being called for the first time. */
+    /**
+     * Returns whether the first attempt to contact the seeds is still in progress, so that more members may yet be
+     * discovered.
+     */
     public boolean isJoining() {
         return !gossip.hasCalledSeeds();
     }
 
-    /** How many are there, this one among them. */
+    /** Returns the number of alive or suspected members, including this one. */
     public int members() {
         return (int) gossip.members().stream()
                 .filter(member -> member.state() == Member.State.ALIVE || member.state() == Member.State.SUSPECT)
                 .count();
     }
 
-    /** What each member is held for, this one among them, by name. */
+    /** Returns the state of each member by name, including this one. */
     public Map<String, Member.State> states() {
         return gossip.members().stream().collect(toMap(Member::name, Member::state));
     }
 
-    /** Where the others reach it. */
+    /** Returns the address at which other members reach this one. */
     public InetSocketAddress address() {
         return gossip.local().address();
     }
 
-    /** Ends it without a word, as a crash does: for tests. */
+    /** Stops gossip without announcing a leave, to simulate a crash in tests. */
     public void fallSilent() {
         gossip.close();
     }
 
-    /** Leaves, which takes {@link #FAREWELL} at most, and ends. */
+    /** Leaves the cluster, which takes at most {@link #FAREWELL}, and stops gossip. */
     @Override
     public void close() {
         try {
             gossip.leave(FAREWELL).get(2 * FAREWELL.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | IllegalStateException e) {
-            LOG.debug("node {}: left without a word", gossip.config().name(), e);
+            LOG.debug(
+                    "node {}: could not announce that it is leaving",
+                    gossip.config().name(),
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -26,16 +26,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What other nodes tell of themselves and of their endpoints, and the routes that follow. Rows go in by {@link #apply}; {@link #writeRoutes}
- * writes the routes that changed since. Under the node's lock.
- *
+ * The nodes and endpoints announced by other nodes, and the routes derived from them. {@link #apply} takes in row
+ * changes, and {@link #writeRoutes} writes the affected routes. Guarded by the node's lock.
  * <ul>
- *   <li>A route needs both rows of its owner: the node's, for the VTEP, and the endpoint's.
- *   <li>An endpoint of this node, or one that was made known by hand, goes before what is gossiped.
- *   <li>Of several owners that claim an address the longest-standing has it, by the generation of its row, then by name: the same at every
- *       node. When it gives the address up the next one has it.
- *   <li>What a failed node had stays: it may be our own control plane that is cut off, and the data path may be whole. But whoever is there
- *       and claims the address takes it from one that failed.
+ *   <li>A route needs two rows of its owner: the node row, which has the VTEP, and the endpoint row.
+ *   <li>Local and statically configured endpoints take precedence over gossiped ones.
+ *   <li>If several nodes claim an address, the one with the oldest generation wins, with ties broken by name, so all
+ *       nodes agree. When it releases the address, the next claimant takes over.
+ *   <li>The routes of a failed node are retained, because only the control plane may be partitioned while the data path
+ *       still works. A live claimant, however, takes an address over from a failed one.
  * </ul>
  */
 public final class GossipedPeers implements RowKeeper {
@@ -54,18 +53,18 @@ public final class GossipedPeers implements RowKeeper {
     private final PeerNews news;
     private long conflicts;
 
-    /** What a network of this node says of an address. */
+    /** A local network's view of its addresses. */
     public interface Addresses {
-        /** Whether an endpoint of this network can have it. */
+        /** Returns whether the address can be assigned to an endpoint of this network. */
         boolean admits(IpAddress address);
 
-        /** Whether an endpoint here has it, or one that was made known by hand. */
+        /** Returns whether a local or statically configured endpoint uses the address. */
         boolean isTaken(IpAddress address);
     }
 
-    /** Who wants to know of endpoints behind other VTEPs. Under the node's lock. */
+    /** A listener for endpoints behind other VTEPs. Called under the node's lock. */
     public interface EndpointWatcher {
-        /** There is an endpoint, or what was said of one is taken up in another way; its node can be reached, or could before it failed. */
+        /** Called when an endpoint appears or its claim changes. Its node is reachable, or was before it failed. */
         void entered(Claim claim);
 
         void left(Claim claim);
@@ -73,23 +72,23 @@ public final class GossipedPeers implements RowKeeper {
 
     private record Place(Vni vni, IpAddress address) {}
 
-    /** A node that told something of itself or its endpoints. */
+    /** A node that has announced itself or an endpoint. */
     private static final class Peer {
-        /** Where its endpoints are reached; null: it did not say, or nothing that can be used. */
+        /** The node's VTEP, or null if it has announced no usable one. */
         @Nullable
         IpAddress vtep;
 
-        /** It failed, and its own row with it. */
+        /** Whether the node has failed, which also removed its node row. */
         boolean isHeld;
 
         final Map<String, Claim> endpoints = new HashMap<>();
     }
 
     /**
-     * @param localName the node's own name, whose rows are passed over
-     * @param dataPath the node's own address on the underlay
-     * @param reachedAt by which other nodes know it: another address behind NAT
-     * @param port of its data path
+     * @param localName this node's name, whose own rows are ignored
+     * @param dataPath this node's address on the underlay
+     * @param reachedAt the address at which other nodes reach this node, which differs behind NAT
+     * @param port the data-path port
      */
     public GossipedPeers(
             String localName,
@@ -107,7 +106,7 @@ public final class GossipedPeers implements RowKeeper {
         this.port = port;
     }
 
-    // ------------------------------------------------------------------ from the tables
+    // Changes from the gossip tables.
 
     @Override
     public String self() {
@@ -128,7 +127,9 @@ public final class GossipedPeers implements RowKeeper {
                 }
             } else {
                 refusals.refuse(
-                        ClusterStats.Refusal.KEY, row.owner(), "the node row \"" + row.key() + "\" is not its own");
+                        ClusterStats.Refusal.KEY,
+                        row.owner(),
+                        "the node row \"" + row.key() + "\" belongs to another node");
             }
         } else {
             replace(peer, row.key(), claimIn(row));
@@ -174,7 +175,7 @@ public final class GossipedPeers implements RowKeeper {
         forgetIfEmpty(owner, peer);
     }
 
-    /** Where a node's endpoints are reached; null if it did not say, or nothing that can be used. */
+    /** Returns a node's VTEP, or null if it has announced no usable one. */
     @Nullable
     public IpAddress vtepOf(String owner) {
         Peer peer = peers.get(owner);
@@ -196,7 +197,8 @@ public final class GossipedPeers implements RowKeeper {
             refusals.refuse(
                     ClusterStats.Refusal.PORT,
                     row.owner(),
-                    "its data path is on port " + node.port() + " and ours on " + port + ": they must be the same");
+                    "its data path is on port " + node.port() + " and this node's on " + port
+                            + ": they must be the same");
             return null;
         }
         for (IpAddress vtep : node.vteps()) {
@@ -205,7 +207,9 @@ public final class GossipedPeers implements RowKeeper {
             }
         }
         refusals.refuse(
-                ClusterStats.Refusal.VTEP, row.owner(), "no VTEP of " + node.vteps() + " suits ours, " + dataPath);
+                ClusterStats.Refusal.VTEP,
+                row.owner(),
+                "none of its VTEPs " + node.vteps() + " is usable from " + dataPath);
         return null;
     }
 
@@ -228,7 +232,7 @@ public final class GossipedPeers implements RowKeeper {
             refusals.refuse(
                     ClusterStats.Refusal.KEY,
                     row.owner(),
-                    "the endpoint row \"" + row.key() + "\" is of VNI " + endpoint.vni());
+                    "the endpoint row \"" + row.key() + "\" contains a record for VNI " + endpoint.vni());
             return null;
         }
         return new Claim(false, row.generation(), row.owner(), row.key(), endpoint);
@@ -289,15 +293,16 @@ public final class GossipedPeers implements RowKeeper {
             refusals.refuse(
                     ClusterStats.Refusal.ADDRESS,
                     claim.owner(),
-                    "no endpoint of VNI " + vni + " can have " + address + ", as its \"" + claim.key() + "\" has");
+                    "its endpoint \"" + claim.key() + "\" has the address " + address
+                            + ", which is not assignable in VNI " + vni);
         } else if (!claim.isHeld() && here.isTaken(address)) {
             conflict(vni, address, localName, claim.owner());
         }
     }
 
-    // ------------------------------------------------------------------ from the node
+    // Changes from the local node.
 
-    /** The node takes part in a network: what is known of it takes effect with the next {@link #writeRoutes}. */
+    /** Registers a local network. The claims already known for it take effect with the next {@link #writeRoutes}. */
     public void opened(Vni vni, Addresses network) {
         networks.put(vni, network);
         claims.of(vni).forEach((address, claimants) -> {
@@ -307,9 +312,9 @@ public final class GossipedPeers implements RowKeeper {
     }
 
     /**
-     * The node leaves a network, none of whose routes is unwritten.
+     * Unregisters a local network, which must have no unwritten route changes.
      *
-     * @return removes the network's gossiped routes
+     * @return an edit that removes the network's gossiped routes
      */
     public Consumer<ForwardingTable.Edit> closed(Vni vni) {
         Addresses network = networks.remove(vni);
@@ -321,7 +326,7 @@ public final class GossipedPeers implements RowKeeper {
         return table -> routed.forEach(address -> table.removeRoute(vni, address));
     }
 
-    /** An endpoint of the node took these addresses, or one made known by hand. */
+    /** Records that a local or statically configured endpoint has taken these addresses. */
     public void taken(Vni vni, List<IpAddress> addresses) {
         for (IpAddress address : addresses) {
             Claim best = claims.best(vni, address);
@@ -331,12 +336,15 @@ public final class GossipedPeers implements RowKeeper {
         }
     }
 
-    /** Whether somebody else claims the address. */
+    /** Returns whether another node claims the address. */
     public boolean isClaimed(Vni vni, IpAddress address) {
         return claims.best(vni, address) != null;
     }
 
-    /** They are free again: whoever claims them has them with the next {@link #writeRoutes}. */
+    /**
+     * Records that local addresses were released. Any other claimant takes them over with the next
+     * {@link #writeRoutes}.
+     */
     public void released(Vni vni, List<IpAddress> addresses) {
         addresses.forEach(address -> changed.add(new Place(vni, address)));
     }
@@ -345,17 +353,17 @@ public final class GossipedPeers implements RowKeeper {
         return news;
     }
 
-    /** Logs which nodes came and went since the last time. */
+    /** Logs the membership changes since the previous call. */
     public void tellNews() {
         news.tell();
     }
 
-    /** Whether there are routes to be written. */
+    /** Returns whether there are unwritten route changes. */
     public boolean hasChanges() {
         return !changed.isEmpty();
     }
 
-    /** Writes the routes that changed since the last time. */
+    /** Writes the routes that have changed since the previous call. */
     public void writeRoutes(ForwardingTable.Edit table) {
         for (Place place : changed) {
             Addresses network = networks.get(place.vni());
@@ -382,14 +390,14 @@ public final class GossipedPeers implements RowKeeper {
     }
 
     /**
-     * A node whose endpoints can be reached, or could before it failed.
+     * A node whose endpoints are reachable, or were before it failed.
      *
-     * @param isHeld whether it failed
-     * @param endpoints in networks that this node takes part in
+     * @param isHeld whether the node has failed
+     * @param endpoints the number of its endpoints in networks that this node is attached to
      */
     public record Known(String name, IpAddress vtep, boolean isHeld, int endpoints) {}
 
-    /** By name. Takes some time where there are many endpoints. */
+    /** Returns the known nodes, sorted by name. Takes time proportional to the number of endpoints. */
     public List<Known> nodes() {
         var known = new ArrayList<Known>();
         peers.forEach((name, peer) -> {
@@ -408,7 +416,10 @@ public final class GossipedPeers implements RowKeeper {
                 .count();
     }
 
-    /** Lists endpoints of a network that can be reached, or could before their nodes failed; by name, then by node. */
+    /**
+     * Returns the matching endpoints of a network that are reachable, or were before their nodes failed, sorted by name
+     * and then by node.
+     */
     public List<Claim> endpoints(Vni vni, Predicate<Claim> isMeant) {
         return peers.values().stream()
                 .filter(peer -> peer.vtep != null)
@@ -418,7 +429,7 @@ public final class GossipedPeers implements RowKeeper {
                 .toList();
     }
 
-    /** How many endpoints other nodes have in a network. */
+    /** Returns the number of endpoints that other nodes have in a network. */
     public int count(Vni vni) {
         int count = 0;
         for (Peer peer : peers.values()) {
@@ -431,16 +442,19 @@ public final class GossipedPeers implements RowKeeper {
         return count;
     }
 
-    /** Takes some time where there are many endpoints. */
+    /** Returns the cluster statistics. Takes time proportional to the number of endpoints. */
     public ClusterStats stats(int members) {
         List<Known> nodes = nodes();
         int endpoints = nodes.stream().mapToInt(Known::endpoints).sum();
         return new ClusterStats(members, nodes.size(), endpoints, conflicts, refusals.counts());
     }
 
-    // ------------------------------------------------------------------ what goes wrong
+    // Rejections and conflicts.
 
-    /** Counts an announcement that contradicts the allocations of the swarm's managers, and logs the owner's first. */
+    /**
+     * Counts an announcement that contradicts the allocations of the swarm's managers, and logs the first one of each
+     * owner.
+     */
     public void refuseUnallocated(String owner, String why) {
         refusals.refuse(ClusterStats.Refusal.ADDRESS, owner, why);
     }
@@ -450,7 +464,7 @@ public final class GossipedPeers implements RowKeeper {
         String pair = one.compareTo(other) < 0 ? one + " " + other : other + " " + one;
         if (said.isNew(pair)) {
             LOG.warn(
-                    "node {}: {} of VNI {} is claimed by both {} and {}; further conflicts of these two are only counted",
+                    "node {}: {} of VNI {} is claimed by both {} and {}; further conflicts between these two nodes are only counted",
                     localName,
                     address,
                     vni,

@@ -5,13 +5,15 @@ import io.dunlin.gossip.transport.HostPort;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** Gossip that strangers can take part in: it has no key, and others than this host reach it. */
+/**
+ * Detects gossip that is open to unauthenticated peers, because it has no key and listens on a non-loopback address.
+ */
 public final class OpenGossip {
     private OpenGossip() {}
 
-    /** Says in a line what such gossip risks, and the way out; empty if it is not open. */
+    /** Returns a one-line warning with the risk and the remedy, or empty if gossip is not open. */
     public static Optional<String> risk(GossipConfig gossip) {
-        // a name was looked up to listen there
+        // Resolve a host name, as was done when binding.
         var listen =
                 new InetSocketAddress(gossip.listen().host(), gossip.listen().port());
         boolean isLocal = !listen.isUnresolved() && listen.getAddress().isLoopbackAddress();
@@ -19,6 +21,6 @@ public final class OpenGossip {
                 ? Optional.empty()
                 : Optional.of(
                         "gossip on " + HostPort.text(listen)
-                                + " has no key: whoever reaches that port can take part as a node and claim addresses; give all nodes a gossip.keyFile");
+                                + " has no key: anyone who can reach that port can join as a node and claim addresses; give all nodes a gossip.keyFile");
     }
 }

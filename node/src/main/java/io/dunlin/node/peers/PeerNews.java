@@ -8,11 +8,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Logs which nodes came and went: one line for each kind of event in a batch of news, however many nodes it is about. Under the node's lock. */
+/**
+ * Logs membership changes, with one line for each kind of event in a batch of updates, however many nodes it affects.
+ * Guarded by the node's lock.
+ */
 public final class PeerNews {
     private static final int MOST_NAMES = 8;
 
-    /** What happened to a node. */
+    /** A change in a node's membership. */
     enum Event {
         JOINED("joined"),
         RETURNED("returned"),
@@ -38,18 +41,19 @@ public final class PeerNews {
         untold.computeIfAbsent(event, _ -> new ArrayList<>()).add(node);
     }
 
-    /** Logs what was added since the last time. */
+    /** Logs the events added since the previous call. */
     void tell() {
         take().forEach((event, text) -> {
             if (event == Event.FAILED) {
-                PEERS.warn("node {}: {}; what they have is kept, as gossip alone may be cut off", self, text);
+                PEERS.warn(
+                        "node {}: {}; their endpoints are retained, because only gossip may be affected", self, text);
             } else {
                 PEERS.info("node {}: {}", self, text);
             }
         });
     }
 
-    /** What was added since the last time, a line for each kind of event. */
+    /** Returns and clears the pending events, as one line for each kind. */
     Map<Event, String> take() {
         var lines = new EnumMap<Event, String>(Event.class);
         untold.forEach((event, nodes) -> lines.put(event, "peers " + event.text + ": " + names(nodes)));
@@ -57,7 +61,7 @@ public final class PeerNews {
         return lines;
     }
 
-    /** Names the first ones, and counts the others. */
+    /** Formats a list of names, replacing all but the first few with a count. */
     public static String names(List<String> nodes) {
         int more = nodes.size() - MOST_NAMES;
         String first = String.join(", ", nodes.subList(0, Math.min(nodes.size(), MOST_NAMES)));

@@ -7,25 +7,26 @@ import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.gossip.RowChange.Removed;
 import io.dunlin.gossip.RowChange.Updated;
 
-/** Keeps what the other nodes tell in one or some of gossip's tables. Under the node's lock. */
+/** Consumes the rows that other nodes announce in one or more gossip tables. Called under the node's lock. */
 public interface RowKeeper {
-    /** The name of this node, whose own rows are passed over. */
+    /** Returns this node's name; its own rows are ignored. */
     String self();
 
-    /** A row is there, or has another value. */
+    /** Handles an added or updated row. */
     void put(Row row);
 
     /**
-     * A row is gone.
+     * Handles a removed row.
      *
-     * @param hasFailed its owner failed: what it told may still hold, and stays until {@link #forgot}
+     * @param hasFailed whether the row was removed because its owner failed. It may still be valid, and is retained
+     *     until {@link #forgot} is called
      */
     void remove(Row row, boolean hasFailed);
 
-    /** The owner's rows of a table that were kept since it failed are not to be kept any longer. */
+    /** Discards the rows of a table that have been retained since their owner failed. */
     void forgot(String table, String owner);
 
-    /** Takes a change of a table. */
+    /** Applies a change of a table. */
     default void apply(RowChange change) {
         if (change.row().owner().equals(self())) {
             return;

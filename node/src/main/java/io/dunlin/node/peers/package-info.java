@@ -1,7 +1,8 @@
 /**
- * The other nodes: what gossip tells of them and their endpoints, and the routes that follow.
+ * Gossip membership: the nodes and endpoints that other nodes announce, and the routes derived from them.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.peers;

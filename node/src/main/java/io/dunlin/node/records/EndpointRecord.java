@@ -14,25 +14,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells all others of an endpoint that it has: a row of the table {@value #TABLE}, whose {@linkplain RowKey key} has
+ * The announcement of an endpoint: a row of the gossip table {@value #TABLE}, whose {@linkplain RowKey key} contains
  * the endpoint's name.
- *
  * <pre>
- * version (1) │ VNI (3) │ MAC (6), 0: that which follows from the address │ addresses: count (1), each: 4 or 6 (1), address (4 or 16)
- * version 2, of an endpoint that stands behind a service, has in addition:
- * service: length (1), 0: it stands behind none, and no more follows; name │ weight (1) │ state (1): 0 healthy, 1 draining, 2 unhealthy │ time to drain in milliseconds (4)
- * version 3, of an endpoint that has one of these, has in addition, also where it stands behind no service:
- * further services: count (1), each: length (1), name │ reservation: length (1), 0: its addresses are granted to its own name; name
+ * version (1) │ VNI (3) │ MAC (6), 0 if derived from the address │ addresses: count (1), each: 4 or 6 (1), address (4 or 16)
+ * version 2, used for a backend of a service, adds:
+ * service: length (1), name; if empty, the other fields of this line are omitted │ weight (1) │ state (1): 0 healthy, 1 draining, 2 unhealthy │ drain timeout in milliseconds (4)
+ * version 3, used if either of these fields is set, even without a service, adds:
+ * additional services: count (1), each: length (1), name │ reservation: length (1), name; empty if the addresses are allocated to the endpoint's own name
  * </pre>
  *
- * <p>A later version begins with the same fields, so who knows only this one understands it, and skips what follows.
+ * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest.
  *
- * @param vni the network it is in
- * @param mac its MAC address if that is not {@link MacAddress#ofEndpoint}, else 0
- * @param addresses its addresses: 1 to {@value #MAX_ADDRESSES}
- * @param role what it is to a service; null: it stands behind none
- * @param further services that it stands behind in the same role, up to {@value #MAX_FURTHER}
- * @param reservation the name that its addresses are granted to; empty: its own
+ * @param vni the endpoint's network
+ * @param mac the MAC address, or 0 if it is the one given by {@link MacAddress#ofEndpoint}
+ * @param addresses 1 to {@value #MAX_ADDRESSES} addresses
+ * @param role the endpoint's role as a backend, or null if it is not a backend
+ * @param further up to {@value #MAX_FURTHER} additional services for which the endpoint has the same role
+ * @param reservation the name to which the addresses are allocated, or an empty string for the endpoint's own name
  */
 public record EndpointRecord(
         Vni vni,
@@ -43,54 +42,54 @@ public record EndpointRecord(
         String reservation) {
     public static final String TABLE = "endpoint";
 
-    /** The row is then about a kilobyte, and fits the packet that tells the news. */
+    /** The maximum number of addresses. It keeps the row to about a kilobyte, so that it fits in one gossip packet. */
     public static final int MAX_ADDRESSES = 48;
 
     private static final int WITHOUT_ROLE = 1;
     private static final int WITH_ROLE = 2;
     private static final int WITH_FURTHER = 3;
 
-    /** So that the row still fits. */
+    /** The maximum number of additional services with which the row still fits in one gossip packet. */
     public static final int MAX_FURTHER = 8;
 
     private static final int VNI_BYTES = 3;
     private static final int MAC_BYTES = 6;
     private static final int DRAIN_BYTES = 4;
 
-    /** Append only: the place is the number on the wire. */
+    /** The index of a state is its number on the wire, so states may only be appended. */
     private static final List<State> STATES = List.of(State.HEALTHY, State.DRAINING, State.UNHEALTHY);
 
     public EndpointRecord {
         addresses = List.copyOf(addresses);
         if (addresses.isEmpty() || addresses.size() > MAX_ADDRESSES) {
             throw new IllegalArgumentException(
-                    addresses.size() + " addresses of an endpoint to be gossiped: allowed are 1 to " + MAX_ADDRESSES);
+                    addresses.size() + " addresses in an endpoint announcement: expected 1 to " + MAX_ADDRESSES);
         }
         further = List.copyOf(further);
         if (further.size() > MAX_FURTHER || role == null && !further.isEmpty()) {
-            throw new IllegalArgumentException("further services " + further + " of an endpoint behind "
-                    + (role == null ? "none" : role.service()) + ": allowed are " + MAX_FURTHER);
+            throw new IllegalArgumentException("invalid additional services " + further + " for a backend of "
+                    + (role == null ? "no service" : role.service()) + ": expected at most " + MAX_FURTHER);
         }
     }
 
-    /** Behind one service, with addresses that are granted to its own name. */
+    /** Creates a record with at most one service and no reservation. */
     public EndpointRecord(Vni vni, long mac, List<IpAddress> addresses, @Nullable ServiceRole role) {
         this(vni, mac, addresses, role, List.of(), "");
     }
 
-    /** The same endpoint behind other services. */
+    /** Returns a copy that is a backend of different services. */
     public EndpointRecord behind(@Nullable ServiceRole role, List<String> further) {
         return new EndpointRecord(vni, mac, addresses, role, further, reservation);
     }
 
-    /** All services that it stands behind. */
+    /** Returns all services that the endpoint is a backend of. */
     public List<String> services() {
         return role == null
                 ? List.of()
                 : Stream.concat(Stream.of(role.service()), further.stream()).toList();
     }
 
-    /** Behind no service. */
+    /** Creates the record of an endpoint that is not a backend. */
     public EndpointRecord(Vni vni, long mac, List<IpAddress> addresses) {
         this(vni, mac, addresses, null);
     }
@@ -118,7 +117,7 @@ public record EndpointRecord(
         return out.bytes();
     }
 
-    /** Empty if these bytes are no such record. */
+    /** Decodes a record, or returns empty if the bytes are malformed. */
     public static Optional<EndpointRecord> decode(Bytes bytes) {
         var in = new RecordReader(bytes);
         long version = in.number(1);
@@ -152,7 +151,7 @@ public record EndpointRecord(
         return further;
     }
 
-    /** Reads a legal name, or none. */
+    /** Reads a name, which must be valid or empty. */
     private static String readName(RecordReader in) {
         String name = in.text();
         if (!name.isEmpty() && !LegalName.isLegal(name)) {
@@ -161,7 +160,7 @@ public record EndpointRecord(
         return name;
     }
 
-    /** @param isLater of a version in which there may be further states: who is in one gets no flows here */
+    /** @param isLater whether the record has a newer version, whose unknown states are treated as unhealthy */
     private static @Nullable ServiceRole readRole(RecordReader in, boolean isLater) {
         String service = in.text();
         if (service.isEmpty()) {

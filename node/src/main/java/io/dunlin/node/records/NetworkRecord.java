@@ -11,24 +11,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a network is: a row of the table {@value #TABLE}, whose key is the network's name. Every node that takes part tells it, not its owner
- * alone, so that it outlives the owner's absence.
- *
+ * The definition of a network: a row of the gossip table {@value #TABLE}, keyed by the network's name. Every attached
+ * node announces it, so that it survives the absence of its owner.
  * <pre>
  * version (1) │ flags (1): 1 encrypted, 2 internal │ VNI (3) │ since (6) │ owner: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
  * </pre>
  *
- * <p>A later version begins with the same fields, so who knows only this one understands it, and skips what follows.
+ * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest.
  *
- * @param subnets one or two
- * @param owner the node that grants its addresses
- * @param sinceMillis when it was made, by the owner's clock: of two networks of one name or VNI the elder stays
+ * @param subnets one or two subnets
+ * @param owner the node that allocates the network's addresses
+ * @param sinceMillis the creation time by the owner's clock. Of two networks with the same name or VNI, the older one
+ *     wins
  */
 public record NetworkRecord(
         Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, String owner, long sinceMillis) {
     public static final String TABLE = "network";
 
-    /** The same at every node. */
+    /** Orders records by age, identically on every node. */
     static final Comparator<NetworkRecord> ELDEST_FIRST =
             Comparator.comparingLong(NetworkRecord::sinceMillis).thenComparing(NetworkRecord::owner);
 
@@ -47,7 +47,7 @@ public record NetworkRecord(
         return ELDEST_FIRST.compare(this, other) < 0;
     }
 
-    /** Whether packets of both are one network's. */
+    /** Returns whether the two definitions are interoperable: they have the same VNI, subnets and encryption. */
     public boolean isSameOnTheWire(NetworkRecord other) {
         return vni.equals(other.vni)
                 && isEncrypted == other.isEncrypted
@@ -58,13 +58,16 @@ public record NetworkRecord(
         return subnets.stream().anyMatch(subnet -> other.subnets.stream().anyMatch(subnet::overlaps));
     }
 
-    /** What was asked for, with the VNI and the subnets of this network. It is internal if either side wants that. */
+    /**
+     * Returns the requested specification with this network's VNI, subnets and encryption. The result is internal if
+     * either one is.
+     */
     public NetworkSpec complete(NetworkSpec asked) {
         boolean isClosed = asked.isInternal() || isInternal;
         return new NetworkSpec(asked.name(), vni, subnets, isEncrypted, isClosed, asked.mtu());
     }
 
-    /** For people. */
+    /** Returns a human-readable description. */
     public String text() {
         return "VNI " + vni + ", " + subnets + (isEncrypted ? ", encrypted" : "") + (isInternal ? ", internal" : "")
                 + ", owner " + owner;
@@ -81,7 +84,7 @@ public record NetworkRecord(
                 .bytes();
     }
 
-    /** Empty if these bytes are no such record. */
+    /** Decodes a record, or returns empty if the bytes are malformed. */
     public static Optional<NetworkRecord> decode(Bytes bytes) {
         var in = new RecordReader(bytes);
         long version = in.number(1);
@@ -98,7 +101,7 @@ public record NetworkRecord(
                 new Vni(vni), subnets, (flags & ENCRYPTED) != 0, (flags & INTERNAL) != 0, owner, since));
     }
 
-    /** Whether a node could have such a network. */
+    /** Returns whether the VNI and subnets form a valid network specification. */
     private static boolean canBe(int vni, List<Cidr> subnets) {
         try {
             var _ = new NetworkSpec("any", new Vni(vni), subnets, false, false, 0);

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node tells all others of itself: its row in the table {@value #TABLE}, whose key is its name.
- *
+ * The announcement of a node: its row in the gossip table {@value #TABLE}, keyed by its name.
  * <pre>
- * version (1) │ data-path port (2) │ VTEPs: count (1), each: 4 or 6 (1), address (4 or 16) │ from version 2 on: discriminator (4)
+ * version (1) │ data-path port (2) │ VTEPs: count (1), each: 4 or 6 (1), address (4 or 16) │ since version 2: discriminator (4)
  * </pre>
  *
- * <p>A later version begins with the same fields, so who knows only this one understands it, and skips what follows.
+ * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest.
  *
- * @param port UDP port of its data path, 1 to 65,535
- * @param vteps the underlay addresses it is reached at, the best one first: 1 to {@value #MAX_VTEPS}
- * @param discriminator the number by which its data path answers probes; 0: it answers none, as nodes of the first release
+ * @param port the UDP port of the node's data path, 1 to 65,535
+ * @param vteps 1 to {@value #MAX_VTEPS} underlay addresses of the node, in order of preference
+ * @param discriminator the value that probes to the node must carry, or 0 if it does not respond to probes, as in the
+ *     first release
  */
 public record NodeRecord(int port, List<IpAddress> vteps, int discriminator) {
     public static final String TABLE = "node";
@@ -27,14 +27,14 @@ public record NodeRecord(int port, List<IpAddress> vteps, int discriminator) {
     public NodeRecord {
         vteps = List.copyOf(vteps);
         if (port < 1 || port > 65_535) {
-            throw new IllegalArgumentException("data-path port " + port + ": allowed are 1 to 65535");
+            throw new IllegalArgumentException("invalid data-path port " + port + ": expected 1 to 65535");
         }
         if (vteps.isEmpty() || vteps.size() > MAX_VTEPS) {
-            throw new IllegalArgumentException(vteps.size() + " VTEPs: allowed are 1 to " + MAX_VTEPS);
+            throw new IllegalArgumentException(vteps.size() + " VTEPs: expected 1 to " + MAX_VTEPS);
         }
     }
 
-    /** Of a node that answers no probes. */
+    /** Creates the record of a node that does not respond to probes. */
     public NodeRecord(int port, List<IpAddress> vteps) {
         this(port, vteps, 0);
     }
@@ -49,7 +49,7 @@ public record NodeRecord(int port, List<IpAddress> vteps, int discriminator) {
                 : out.number(discriminator, Integer.BYTES).bytes();
     }
 
-    /** Empty if these bytes are no such record. */
+    /** Decodes a record, or returns empty if the bytes are malformed. */
     public static Optional<NodeRecord> decode(Bytes bytes) {
         var in = new RecordReader(bytes);
         long version = in.number(1);

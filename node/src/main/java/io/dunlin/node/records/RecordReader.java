@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads the fields of a gossiped record, which may be any bytes. What is not there reads as 0, and what is none reads as nothing: from then
- * on it {@link #isWrong}, which is to be asked once, at the end. Numbers have their highest byte first.
+ * Reads the fields of a gossiped record from untrusted bytes. A truncated or invalid field reads as 0 or empty and sets
+ * a sticky error flag, so the caller needs to check {@link #isWrong} only once, at the end. Numbers are big-endian.
  */
 public final class RecordReader {
     private final byte[] bytes;
@@ -21,7 +21,7 @@ public final class RecordReader {
         this.bytes = bytes.array();
     }
 
-    /** A number of so many bytes, up to seven. */
+    /** Reads an unsigned number of up to seven bytes. */
     public long number(int size) {
         if (bytes.length - at < size) {
             refuse();
@@ -34,12 +34,12 @@ public final class RecordReader {
         return value;
     }
 
-    /** A byte that counts them, then the addresses: 1 to {@code most}. */
+    /** Reads a one-byte count and then 1 to {@code most} addresses. */
     public List<IpAddress> addresses(int most) {
         return addresses(1, most);
     }
 
-    /** The same, of {@code least} to {@code most}. */
+    /** Reads a one-byte count and then {@code least} to {@code most} addresses. */
     public List<IpAddress> addresses(int least, int most) {
         int count = (int) number(1);
         if (count < least || count > most) {
@@ -53,7 +53,7 @@ public final class RecordReader {
         return addresses;
     }
 
-    /** A byte that counts them, then the subnets: 1 to {@code most}. */
+    /** Reads a one-byte count and then 1 to {@code most} subnets. */
     List<Cidr> subnets(int most) {
         int count = (int) number(1);
         if (count < 1 || count > most) {
@@ -73,7 +73,10 @@ public final class RecordReader {
         return subnets;
     }
 
-    /** A byte that counts its bytes, then the text, which has to be UTF-8: else it would be another when it is written again. */
+    /**
+     * Reads a one-byte length and then a string. It must be valid UTF-8, because it would otherwise change when it is
+     * encoded again.
+     */
     public String text() {
         int length = (int) number(1);
         if (bytes.length - at < length) {

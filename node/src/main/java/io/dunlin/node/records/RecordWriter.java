@@ -7,7 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Writes what {@link RecordReader} reads. */
+/** Writes the fields of a gossiped record in the format that {@link RecordReader} reads. */
 public final class RecordWriter {
     static final int IPV4 = 4;
     static final int IPV6 = 6;
@@ -34,7 +34,7 @@ public final class RecordWriter {
                 : number(IPV6, 1).number(address.high(), Long.BYTES).number(address.low(), Long.BYTES);
     }
 
-    /** A byte that counts them, then the subnets. */
+    /** Writes a one-byte count and then the subnets. */
     RecordWriter subnets(List<Cidr> subnets) {
         number(subnets.size(), 1);
         for (Cidr subnet : subnets) {
@@ -43,7 +43,7 @@ public final class RecordWriter {
         return this;
     }
 
-    /** As many of its characters as {@value #MAX_TEXT} bytes hold, behind the bytes' number. */
+    /** Writes a one-byte length and then the string, truncated at a character boundary to {@value #MAX_TEXT} bytes. */
     public RecordWriter text(String text) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         int length = Math.min(utf8.length, MAX_TEXT);
@@ -55,7 +55,7 @@ public final class RecordWriter {
         return this;
     }
 
-    /** Whether this byte of UTF-8 belongs to a character that began before it. */
+    /** Returns whether the byte is a UTF-8 continuation byte. */
     private static boolean isContinuation(byte utf8) {
         return (utf8 & 0xc0) == 0x80;
     }

@@ -4,9 +4,9 @@ import io.dunlin.lb.FlowTimeouts;
 import java.time.Duration;
 
 /**
- * Default timeouts of services, as the first release has them. Nodes compare a service's timeouts before they join in announcing it, and nodes of
- * several releases have to find their defaults equal. So on the wire today's defaults stand as the released ones. Who asks for exactly the
- * released ones gets today's on the wire, and both are read back as they were.
+ * Keeps the default flow timeouts compatible with the first release. Nodes compare a service's timeouts before they
+ * join in announcing it, so the defaults of all releases must be equal on the wire. The current defaults are therefore
+ * encoded as the first release's values and vice versa, and decoding swaps them back.
  */
 final class ReleasedTimeouts {
     private static final Duration HALF_CLOSED = Duration.ofMinutes(2);
@@ -14,7 +14,7 @@ final class ReleasedTimeouts {
 
     private ReleasedTimeouts() {}
 
-    /** Puts today's defaults in the place of the released ones, and the other way round. */
+    /** Swaps the current defaults with those of the first release. */
     static FlowTimeouts swap(FlowTimeouts timeouts) {
         return new FlowTimeouts(
                 timeouts.established(),

@@ -2,7 +2,10 @@ package io.dunlin.node.records;
 
 import io.dunlin.vxlan.wire.Vni;
 
-/** Keys of rows that are of a network: its VNI, a slash, and a name, which has none. So rows of one network stand side by side. */
+/**
+ * The keys of rows that belong to a network: the VNI, a slash, and a name without slashes. The rows of one network
+ * therefore sort together.
+ */
 public final class RowKey {
     private static final char SLASH = '/';
 
@@ -12,7 +15,7 @@ public final class RowKey {
         return first(vni) + name;
     }
 
-    /** The name in it; all of it, if it is no such key. */
+    /** Returns the name part of a key, or the whole key if it has no slash. */
     public static String name(String key) {
         return key.substring(key.indexOf(SLASH) + 1);
     }
@@ -21,12 +24,12 @@ public final class RowKey {
         return key.startsWith(first(vni));
     }
 
-    /** Comes before all of the network. */
+    /** Returns a key that sorts before all keys of the network. */
     public static String first(Vni vni) {
         return vni.toString() + SLASH;
     }
 
-    /** Comes behind all of the network. */
+    /** Returns a key that sorts after all keys of the network. */
     public static String behind(Vni vni) {
         return vni.toString() + (char) (SLASH + 1);
     }

@@ -18,27 +18,28 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service is: a row of the table {@value #TABLE}, whose {@linkplain RowKey key} has the service's name. Every node that was asked for the
- * service tells it, not its maker alone, so that it outlives the maker's absence.
- *
+ * The definition of a service: a row of the gossip table {@value #TABLE}, whose {@linkplain RowKey key} contains the
+ * service's name. Every node on which the service was created announces it, so that it survives the absence of its
+ * original creator.
  * <pre>
- * version (1) │ flags (1): 1 DNS round robin, 2 prefers local │ strategy (1) │ VNI (3) │ since (6) │ maker, service: length (1), name each
+ * version (1) │ flags (1): 1 DNS round robin, 2 prefers local │ strategy (1) │ VNI (3) │ since (6) │ creator, service: length (1), name each
  * │ VIPs: count (1), each: 4 or 6 (1), address │ ports: count (1), each: protocol (1), port (2), target (2)
- * │ timeouts in milliseconds (4 each), as {@link ReleasedTimeouts} has them: established, opening, half-closed, closed, UDP, echo
+ * │ timeouts in milliseconds (4 each), mapped by {@link ReleasedTimeouts}: established, opening, half-closed, closed, UDP, echo
  * │ health check: 0 none, 1 TCP, 2 UDP (1), and unless none: port (2), interval, timeout in milliseconds (4 each), retries (1)
  * </pre>
  *
- * <p>A later version begins with the same fields, so who knows only this one understands it, and skips what follows. A strategy that it does not know is round robin
- * to it, a health check that it does not know is none.
+ * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. It
+ * treats an unknown strategy as round robin, and an unknown health check as none.
  *
- * @param spec the service, which lacks nothing
- * @param maker the node that made it
- * @param sinceMillis when, by the maker's clock: of two services of one name, or one VIP, the elder stays
+ * @param spec the complete specification
+ * @param maker the node that created the service
+ * @param sinceMillis the creation time by the creator's clock. Of two services with the same name or virtual IP, the
+ *     older one wins
  */
 public record ServiceRecord(Vni vni, ServiceSpec spec, String maker, long sinceMillis) {
     public static final String TABLE = "service";
 
-    /** The same at every node. */
+    /** Orders records by age, identically on every node. */
     public static final Comparator<ServiceRecord> ELDEST_FIRST =
             Comparator.comparingLong(ServiceRecord::sinceMillis).thenComparing(ServiceRecord::maker);
 
@@ -51,15 +52,15 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String maker, long sinceM
     private static final int MILLIS_BYTES = 4;
     private static final int MAX_VIPS = 2;
 
-    /** Append only: the place is the number on the wire. */
+    /** The index of a strategy is its number on the wire, so strategies may only be appended. */
     private static final List<Strategy> STRATEGIES =
             List.of(Strategy.ROUND_ROBIN, Strategy.LEAST_FLOWS, Strategy.CLIENT_HASH);
 
-    /** Append only: the place, counted from one, is the number on the wire. */
+    /** The index of a kind plus one is its number on the wire, so kinds may only be appended. */
     private static final List<HealthCheck.Kind> CHECKS =
             List.of(HealthCheck.Kind.TCP_CONNECT, HealthCheck.Kind.UDP_ECHO);
 
-    /** The row's key. */
+    /** Returns the key of the gossip row. */
     public String key() {
         return RowKey.of(vni, spec.name());
     }
@@ -114,14 +115,14 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String maker, long sinceM
         }
     }
 
-    /** Empty if these bytes are no such record. */
+    /** Decodes a record, or returns empty if the bytes are malformed. */
     public static Optional<ServiceRecord> decode(Bytes bytes) {
         var in = new RecordReader(bytes);
         try {
             ServiceRecord record = read(in);
             return in.isWrong() ? Optional.empty() : Optional.of(record);
         } catch (IllegalArgumentException e) {
-            return Optional.empty(); // what no specification could be
+            return Optional.empty(); // the values do not form a valid specification
         }
     }
 

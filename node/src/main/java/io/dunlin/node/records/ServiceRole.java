@@ -8,13 +8,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an endpoint is to the service that it stands behind, as its node tells it.
+ * An endpoint's role as a backend of a service, as announced by its node.
  *
- * @param service the service's name, which there need not be
- * @param weight its share of new flows next to the other backends'
- * @param state whether it gets flows
- * @param drain how long its flows are left to it when it is draining, counted by each node from when it hears of it: clocks of nodes need not
- *     agree. Else zero
+ * @param service the name of the service, which need not exist
+ * @param weight the share of new flows relative to the other backends
+ * @param state whether the backend receives flows
+ * @param drain the drain timeout while the backend is draining, and otherwise zero. Each node measures it from when it
+ *     learns of the drain, so clocks need not be synchronized
  */
 public record ServiceRole(String service, int weight, Backend.State state, Duration drain) {
     static final Duration MAX_DRAIN = Duration.ofDays(1);
@@ -23,15 +23,15 @@ public record ServiceRole(String service, int weight, Backend.State state, Durat
         LegalName.check("service", service);
         Objects.requireNonNull(state);
         if (weight < 1 || weight > Backend.MAX_WEIGHT) {
-            throw new IllegalArgumentException("weight " + weight + ": allowed are 1 to " + Backend.MAX_WEIGHT);
+            throw new IllegalArgumentException("invalid weight " + weight + ": expected 1 to " + Backend.MAX_WEIGHT);
         }
         if (drain.isNegative() || drain.compareTo(MAX_DRAIN) > 0) {
-            throw new IllegalArgumentException("drain of " + drain + ": allowed are 0 s to " + MAX_DRAIN);
+            throw new IllegalArgumentException("invalid drain timeout " + drain + ": expected 0 s to " + MAX_DRAIN);
         }
         drain = state == Backend.State.DRAINING ? Duration.ofMillis(drain.toMillis()) : Duration.ZERO;
     }
 
-    /** The role that an endpoint starts with; null if it stands behind no service. */
+    /** Returns an endpoint's initial role, or null if it is not a backend. */
     public static @Nullable ServiceRole of(EndpointSpec endpoint) {
         String service = endpoint.service();
         return service == null ? null : of(service, endpoint.weight());

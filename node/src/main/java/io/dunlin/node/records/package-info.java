@@ -1,7 +1,9 @@
 /**
- * The rows that nodes tell each other by gossip, byte for byte. A later version appends fields; it never changes one.
+ * The wire formats of the rows that nodes exchange through gossip. Later versions may append fields, but never change
+ * existing ones.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.records;

@@ -25,14 +25,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is called what, and stands behind which service. Where endpoints of several nodes have one name, it leads to all of them, and each is a backend of its
- * service. A backend whose node failed is unhealthy: it gets no flows, and those it had end. Under the node's lock.
+ * Indexes endpoints by name and by service. If endpoints on several nodes share a name, the name resolves to all of
+ * them, and each is a backend of its own service. A backend whose node has failed is unhealthy: it receives no new
+ * flows, and its existing flows are closed. Guarded by the node's lock.
  */
 final class EndpointClaims {
     private static final Comparator<Claim> BY_NAME =
             Comparator.comparing(Claim::key).thenComparing(Claim.BEST_FIRST);
 
-    /** Endpoints of one name that a line names. */
+    /** The maximum number of endpoints to list in a warning about a duplicate name. */
     private static final int MOST_SAID = 4;
 
     private final Map<NameInNetwork, TreeSet<Claim>> byName = new HashMap<>();
@@ -52,7 +53,7 @@ final class EndpointClaims {
         return RowKey.name(claim.key());
     }
 
-    /** @param changed gets the services that may have other backends now */
+    /** @param changed the set to which the services whose backends may have changed are added */
     void enter(Claim claim, long nowNanos, Set<NameInNetwork> changed) {
         if (!LegalName.isLegal(text(claim))) {
             return;
@@ -69,7 +70,7 @@ final class EndpointClaims {
         }
     }
 
-    /** The time runs from when it is heard first. */
+    /** Tracks an endpoint's drain deadline, which is measured from when the drain is first seen. */
     private void noteDrain(Claim claim, ServiceRole role, long nowNanos) {
         var drained = new Drained(claim.owner(), claim.key());
         Drain before = drains.get(drained);
@@ -80,7 +81,7 @@ final class EndpointClaims {
         }
     }
 
-    /** @param changed gets the services that may have other backends now */
+    /** @param changed the set to which the services whose backends may have changed are added */
     void leave(Claim claim, Set<NameInNetwork> changed) {
         NameInNetwork name = nameOf(claim);
         remove(byName, name, claim);
@@ -96,7 +97,10 @@ final class EndpointClaims {
         }
     }
 
-    /** Drains of endpoints that have left since the last time, and are not back, are over: the next one is another. */
+    /**
+     * Discards the drain deadlines of endpoints that were removed since the previous call and not added again, so that
+     * a later drain starts a new timeout.
+     */
     void forgetDrained() {
         leftDraining.forEach((drained, name) -> {
             boolean isBack = claimsOf(name).stream()
@@ -138,14 +142,14 @@ final class EndpointClaims {
         return names;
     }
 
-    /** @param network says which addresses endpoints can have */
+    /** @param network the network's view of which addresses are assignable */
     List<Backend> backendsOf(NameInNetwork service, GossipedPeers.Addresses network) {
         Predicate<Backend> isDistinct = Backend.distinct();
         var all = new ArrayList<Backend>();
         for (Claim claim : byService.getOrDefault(service, new TreeSet<>(BY_NAME))) {
             Backend backend = backend(claim, network);
-            // An endpoint that moved is told by its old node too, for a moment, or for an hour if that failed. The
-            // better claim comes first.
+            // After an endpoint has moved, its old node still announces it briefly, or for an hour if that node failed.
+            // The winning claim comes first.
             if (backend != null && all.size() < Service.MAX_BACKENDS && isDistinct.test(backend)) {
                 all.add(backend);
             }
@@ -153,7 +157,7 @@ final class EndpointClaims {
         return all;
     }
 
-    /** Null if it is none: it could not be reached. */
+    /** Converts a claim to a backend, or returns null if it is not a usable one. */
     private @Nullable Backend backend(Claim claim, GossipedPeers.Addresses network) {
         ServiceRole role = claim.endpoint().role();
         List<IpAddress> addresses = reachable(claim, network);
@@ -166,7 +170,10 @@ final class EndpointClaims {
         return new Backend(text(claim), addresses, claim.owner(), role.weight(), state, until);
     }
 
-    /** Where that name leads: to all endpoints that have it, but for those of failed nodes; null if there is none. */
+    /**
+     * Returns the DNS entry for a name, with the addresses of all endpoints on live nodes that have it, or null if
+     * there are none.
+     */
     @Nullable
     NamedEndpoint named(NameInNetwork name, GossipedPeers.Addresses network) {
         var addresses = new LinkedHashSet<IpAddress>();
@@ -181,25 +188,29 @@ final class EndpointClaims {
         return text == null ? null : new NamedEndpoint(name.vni(), text, List.copyOf(addresses));
     }
 
-    /** The endpoints of that name, with their nodes, where they do not all stand behind one service; else none. */
+    /**
+     * Describes the endpoints that share a name, with their nodes. Returns an empty list if the name is unique or they
+     * are all backends of one service.
+     */
     List<String> strangersCalled(NameInNetwork name) {
         var services = new HashSet<String>();
         var places =
-                new TreeMap<IpAddress, String>(); // one that is known by hand too, or has just moved, has one address
+                // keyed by address, so an endpoint that is also static or has just moved counts once
+                new TreeMap<IpAddress, String>();
         for (Claim claim : claimsOf(name)) {
             ServiceRole role = claim.endpoint().role();
             if (!claim.isHeld() && places.size() < MOST_SAID) {
                 services.add(role == null ? "" : servicesOf(claim).getFirst().folded());
                 IpAddress address = claim.endpoint().addresses().getFirst();
                 places.putIfAbsent(
-                        address, address + (claim.owner().isEmpty() ? " by hand" : " on node " + claim.owner()));
+                        address, address + (claim.owner().isEmpty() ? " (static)" : " on node " + claim.owner()));
             }
         }
         boolean isOneService = services.size() == 1 && !services.contains("");
         return places.size() < 2 || isOneService ? List.of() : List.copyOf(places.values());
     }
 
-    /** Its first address of each IP version, as far as endpoints of the network can have it. */
+    /** Returns the endpoint's first assignable address of each IP version. */
     private static List<IpAddress> reachable(Claim claim, GossipedPeers.Addresses network) {
         var addresses = new ArrayList<IpAddress>();
         for (IpAddress address : claim.endpoint().addresses()) {

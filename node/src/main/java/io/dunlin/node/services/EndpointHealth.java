@@ -12,20 +12,20 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether an endpoint gets flows of its service: what a person said of it, and what its health check found, which are two things. Under the node's lock, but for the
- * question.
+ * The backend state of a local endpoint, which combines two independent inputs: an operator's drain request and the
+ * result of the health check. Guarded by the node's lock, except for the probe itself.
  */
 public final class EndpointHealth implements HealthChecks.Asked {
     private final Platform platform;
     private final EndpointSpec spec;
     private final Runnable whenChanged;
 
-    /** How long its flows are left to it, since a person said so; null: they are not taken away. */
+    /** The requested drain timeout, or null if the endpoint is not draining. */
     private @Nullable Duration drain;
 
     private boolean isServing = true;
 
-    /** @param whenChanged the check found something else than before */
+    /** @param whenChanged runs when the result of the health check changes */
     public EndpointHealth(Platform platform, EndpointSpec spec, Runnable whenChanged) {
         this.platform = platform;
         this.spec = spec;
@@ -40,7 +40,7 @@ public final class EndpointHealth implements HealthChecks.Asked {
         drain = null;
     }
 
-    /** Nobody asks any more: what was found does not count. */
+    /** Discards the last result, because the endpoint is no longer health-checked. */
     public void forget() {
         isServing = true;
     }
@@ -49,12 +49,12 @@ public final class EndpointHealth implements HealthChecks.Asked {
         return isServing;
     }
 
-    /** The role, in the state that it is in by now. */
+    /** Returns the given role with the endpoint's current state. */
     public ServiceRole of(ServiceRole role) {
         return drain == null ? role.state(isServing ? State.HEALTHY : State.UNHEALTHY) : role.draining(drain);
     }
 
-    /** At its first address, from inside its namespace. */
+    /** Probes the endpoint's first address from inside its namespace. */
     @Override
     public boolean answers(HealthCheck how) {
         IpAddress address = spec.addresses().getFirst();

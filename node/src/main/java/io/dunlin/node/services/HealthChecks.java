@@ -12,14 +12,16 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Asks this node's backends whether they serve, for as long as they are to be asked. Under the node's lock, but for the questions. */
+/**
+ * Schedules the health checks of this node's backends. Guarded by the node's lock, except for the probes themselves.
+ */
 public final class HealthChecks {
-    /** One that is asked. Equal to itself alone. */
+    /** The target of a health check, compared by identity. */
     interface Asked {
-        /** One question. Waits for the check's timeout at most. */
+        /** Sends one probe and returns whether it succeeded. Blocks for at most the check's timeout. */
         boolean answers(HealthCheck how);
 
-        /** It serves by now, or does so no longer, or is as it was. Under the node's lock. */
+        /** Reports the current health, which may be unchanged. Called under the node's lock. */
         void found(boolean serves);
     }
 
@@ -30,9 +32,9 @@ public final class HealthChecks {
     private final Map<Asked, Check> checks = new HashMap<>();
 
     /**
-     * @param lock the node's
-     * @param time says when to ask; see {@link #time}. Ends with {@link #stop}
-     * @param questions runs each question, which waits; see {@link #questions}
+     * @param lock the node's lock
+     * @param time the scheduler for the probes, which {@link #stop} shuts down; see {@link #time}
+     * @param questions the executor for the blocking probes; see {@link #questions}
      */
     public HealthChecks(Object lock, ScheduledExecutorService time, Executor questions, ErrorLog errors) {
         this.lock = lock;
@@ -41,19 +43,19 @@ public final class HealthChecks {
         this.errors = errors;
     }
 
-    /** A thread for the node of that name, which begins with the first check. */
+    /** Returns a scheduler for the named node. Its thread starts with the first check. */
     public static ScheduledExecutorService time(String node) {
         ScheduledThreadPoolExecutor time = Agent.thread("dunlin-health-" + node);
         time.setRemoveOnCancelPolicy(true);
         return time;
     }
 
-    /** A virtual thread for each. */
+    /** Returns an executor that runs each probe on a new virtual thread. */
     public static Executor questions() {
         return question -> Thread.ofVirtual().name("dunlin-health").start(question);
     }
 
-    /** These are asked from now on, and no others. Those that were asked so before go on as they are. */
+    /** Replaces the set of health checks. Unchanged checks keep their schedule and state. */
     public void revise(Map<? extends Asked, HealthCheck> wanted) {
         if (time.isShutdown()) {
             return;
@@ -68,7 +70,7 @@ public final class HealthChecks {
         wanted.forEach((asked, how) -> checks.computeIfAbsent(asked, _ -> new Check(asked, how)));
     }
 
-    /** Asks nobody any more. */
+    /** Stops all health checks. */
     public void stop() {
         checks.clear();
         time.shutdownNow();
@@ -80,10 +82,16 @@ public final class HealthChecks {
         private final HealthCheck how;
         private final Future<?> turns;
 
-        /** Questions that are to be asked: one that is due while another is under way follows it at once; further ones are left out. */
+        /**
+         * The number of running and pending probes. A probe that becomes due while another is running follows it
+         * immediately; further ones are skipped.
+         */
         private final AtomicInteger due = new AtomicInteger();
 
-        /** Questions in a row without an answer; nobody knows of those before the first. One thread at a time. */
+        /**
+         * The number of consecutive failed probes. It starts one below the limit, so a failure of the first probe
+         * counts. Accessed by one thread at a time.
+         */
         private int silent;
 
         Check(Asked asked, HealthCheck how) {
@@ -93,7 +101,7 @@ public final class HealthChecks {
             this.turns = time.scheduleAtFixedRate(this::turn, 0, how.interval().toMillis(), TimeUnit.MILLISECONDS);
         }
 
-        /** A turn that threw would be the last. */
+        /** Starts a probe. Failures are caught, because an exception would cancel the periodic task. */
         private void turn() {
             if (due.getAndUpdate(questionsDue -> Math.min(questionsDue + 1, 2)) == 0) {
                 try {
@@ -109,7 +117,8 @@ public final class HealthChecks {
             do {
                 try {
                     askOnce();
-                } catch (RuntimeException | Error e) { // ours, such as want of memory: it says nothing of the backend
+                    // a local failure, such as lack of memory, says nothing about the backend
+                } catch (RuntimeException | Error e) {
                     errors.record("health check", e);
                 }
             } while (due.decrementAndGet() > 0);
@@ -123,7 +132,7 @@ public final class HealthChecks {
             }
         }
 
-        /** What was asked before it was to be asked no more is nobody's answer. */
+        /** Reports a result, unless this check has been cancelled in the meantime. */
         private void found(boolean serves) {
             synchronized (lock) {
                 if (equals(checks.get(asked))) {

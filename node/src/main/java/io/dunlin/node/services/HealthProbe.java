@@ -10,13 +10,15 @@ import java.net.SocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.Callable;
 
-/** One question to a backend: does it serve. Blocks for the check's timeout at most; on a virtual thread. */
+/**
+ * Sends one health probe to a backend. Blocks for at most the check's timeout, and is meant to run on a virtual thread.
+ */
 final class HealthProbe {
     private static final byte[] QUESTION = {'d', 'u', 'n', 'l', 'i', 'n'};
 
     private HealthProbe() {}
 
-    /** Where sockets are opened: inside the endpoint's namespace. */
+    /** Runs code inside the endpoint's namespace, where the probe's socket must be opened. */
     interface Inside {
         <T> T call(Callable<T> code) throws IOException;
     }
@@ -30,7 +32,7 @@ final class HealthProbe {
                 case UDP_ECHO -> sendsBack(to, timeout, inside);
             };
         } catch (IOException e) {
-            return false; // refused, silent, or the namespace is gone: whatever it is, it does not serve
+            return false; // refused, timed out, or the namespace is gone: each counts as a failed probe
         }
     }
 

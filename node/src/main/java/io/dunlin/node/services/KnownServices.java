@@ -38,18 +38,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services of a node's networks, the endpoints behind them, and what endpoints are called, out of what this node has and the others tell. What
- * changed goes in one by one; {@link #renew} makes one snapshot of a burst, and {@link #settle} tells the watchers too, who may call the node: it is the last
- * thing that is done under the lock. Under the node's lock, but for the snapshots, which anyone may read.
+ * The services, backends and endpoint names of a node's networks, combined from local state and gossip. Changes are
+ * recorded individually. {@link #renew} publishes a burst of them as one snapshot, and {@link #settle} also notifies
+ * the watchers. Because watchers may call the node, {@code settle} must be the last action under the lock. Guarded by
+ * the node's lock, except that any thread may read the snapshots.
  */
 public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWatcher {
-    /** Of an endpoint that is here, or known by hand: before all that is gossiped. */
+    /** The generation of local and static endpoints, which gives them precedence over all gossiped ones. */
     private static final long OWN = -1;
 
     private final String self;
     private final LongSupplier nanoClock;
 
-    /** Published with release; read with acquire for each packet to a service, and for each query. */
+    /**
+     * The service table. Published with release semantics, and read with acquire semantics for each packet to a service
+     * and each DNS query.
+     */
     private final AtomicReference<ServiceTable> table;
 
     private final AtomicReference<ServiceDirectory> directory;
@@ -68,8 +72,8 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
     private final Set<NameInNetwork> changedEndpoints = new LinkedHashSet<>();
 
     /**
-     * @param whenServed runs when the data path has other services, or other backends; quick
-     * @param whenTouched runs when services, or who is behind them, may be others; it may change them once more
+     * @param whenServed runs after the data path's services or backends have changed; must return quickly
+     * @param whenTouched runs when services or their backends may have changed; it may modify them again
      */
     public KnownServices(
             String self,
@@ -89,17 +93,17 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
         this.directory = new AtomicReference<>(ServiceDirectory.of(table.getPlain()));
     }
 
-    /** For the data path: never older than what {@link #directory} has. */
+    /** Returns the service table for the data path, which is never older than the {@link #directory}. */
     public AtomicReference<ServiceTable> table() {
         return table;
     }
 
-    /** The same services, with the names that lead to them. */
+    /** Returns the DNS directory, which holds the same services together with their names. */
     public AtomicReference<ServiceDirectory> directory() {
         return directory;
     }
 
-    /** Those with services: what the data path looks at first. */
+    /** Returns the networks that have services, which the data path checks first. */
     public ServedNetworks served() {
         return served;
     }
@@ -108,9 +112,9 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
         return definitions;
     }
 
-    // ------------------------------------------------------------------ networks
+    // Networks.
 
-    /** The node takes part in a network: what is known of it takes effect with the next {@link #settle}. */
+    /** Registers a local network. The state already known for it takes effect with the next {@link #settle}. */
     public void opened(Vni vni, ZoneSpec zone, GossipedPeers.Addresses addresses) {
         networks.put(vni, addresses);
         publish(directory.getPlain().with(edit -> edit.putZone(vni, zone)));
@@ -119,7 +123,10 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
         definitions.allIn(vni).forEach(told -> examine(told, addresses));
     }
 
-    /** The node leaves a network: its services and names are gone, and with the next {@link #settle} its watchers. */
+    /**
+     * Unregisters a local network and removes its services and names. Its watchers are removed by the next
+     * {@link #settle}.
+     */
     public void closed(Vni vni) {
         networks.remove(vni);
         changedServices.addAll(definitions.namesIn(vni));
@@ -129,14 +136,17 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
         publish(directory.getPlain().with(edit -> edit.removeZone(vni)));
     }
 
-    // ------------------------------------------------------------------ services
+    // Services.
 
-    /** Those who are told of changes. */
+    /** Returns the registry of service watchers. */
     public ServiceWatches watches() {
         return watches;
     }
 
-    /** The service of that name as the data path knows it, whatever the name's case; empty if there is none. */
+    /**
+     * Returns the status of the named service as the data path sees it, ignoring case, or empty if there is no such
+     * service.
+     */
     public Optional<ServiceStatus> status(NameInNetwork name) {
         ServiceTable now = table.getPlain();
         Service service = now.service(name.vni().value(), name.folded());
@@ -157,7 +167,7 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
         return Optional.of(new ServiceStatus(record.spec(), record.maker(), definitions.tellersOf(name), backends));
     }
 
-    /** All of a network, by name. */
+    /** Returns the status of all services of a network, sorted by name. */
     public List<ServiceStatus> all(Vni vni) {
         return definitions.namesIn(vni).stream()
                 .map(this::status)
@@ -166,7 +176,7 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
                 .toList();
     }
 
-    /** This node tells a service from now on; null: no more. */
+    /** Records a service that this node announces, or removes it if the record is null. */
     public void tell(String key, @Nullable ServiceRecord record) {
         changedServices.addAll(definitions.put(self, key, record == null ? null : new Told(record, self, false)));
     }
@@ -200,21 +210,22 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
             refusals.refuse(
                     ClusterStats.Refusal.KEY,
                     row.owner(),
-                    "the service row \"" + row.key() + "\" is of \"" + record.key() + "\"");
+                    "the service row \"" + row.key() + "\" contains a record for \"" + record.key() + "\"");
             return null;
         }
         return record;
     }
 
-    /** It is no service where it has such a VIP. */
+    /** Counts a rejection for each virtual IP that is not assignable in the network. Such a service is ignored. */
     private void examine(Told told, GossipedPeers.Addresses network) {
         for (IpAddress vip : told.record().vips()) {
             if (!network.admits(vip)) {
                 refusals.refuse(
                         ClusterStats.Refusal.ADDRESS,
                         told.teller(),
-                        "no service of VNI " + told.record().vni() + " can have " + vip + ", as its \""
-                                + told.record().key() + "\" has");
+                        "its service \"" + told.record().key() + "\" has the virtual IP " + vip
+                                + ", which is not assignable in VNI "
+                                + told.record().vni());
             }
         }
     }
@@ -235,9 +246,9 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
         }
     }
 
-    // ------------------------------------------------------------------ endpoints
+    // Endpoints.
 
-    /** An endpoint is here, or known by hand. */
+    /** Adds a local or statically configured endpoint. */
     public void attached(String owner, String name, EndpointRecord endpoint) {
         entered(new Claim(false, OWN, owner, RowKey.of(endpoint.vni(), name), endpoint));
     }
@@ -258,15 +269,17 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
         changedEndpoints.add(EndpointClaims.nameOf(claim));
     }
 
-    // ------------------------------------------------------------------ the snapshot
+    // Publishing.
 
-    /** Publishes what changed since the last time, and tells the watchers. To be called last: they may call the node. */
+    /**
+     * Publishes the pending changes and notifies the watchers. Must be called last, because watchers may call the node.
+     */
     public void settle() {
         renew();
         watches.tell(this::status);
     }
 
-    /** Publishes what changed since the last time, as one step; watchers are told with the next {@link #settle}. */
+    /** Publishes the pending changes atomically. Watchers are notified by the next {@link #settle}. */
     public void renew() {
         boolean isTouched = true;
         while (isTouched) {
@@ -317,13 +330,17 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
         }
     }
 
-    /** The table first: a name never leads to a VIP that is not balanced yet. */
+    /**
+     * Publishes the table before the directory, so that a name never resolves to a virtual IP that is not balanced yet.
+     */
     private void publish(ServiceDirectory after) {
         table.setRelease(after.table());
         directory.setRelease(after);
     }
 
-    /** VIPs may go from one to another, so those that change are let go of first. */
+    /**
+     * Updates services in two passes. Changed virtual IPs are released first, because they may move between services.
+     */
     private static void putServices(Map<NameInNetwork, @Nullable Service> services, ServiceDirectory.Edit edit) {
         services.forEach((name, service) -> {
             Service before = edit.service(name.vni(), name.folded());
@@ -356,12 +373,15 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
                 service.backends());
     }
 
-    /** Backends of one service may have one name, as where all nodes run the same file. Of others somebody is to know. */
+    /**
+     * Warns about endpoints that share a name. Backends of one service are exempt, because they share one when all
+     * nodes use the same configuration file.
+     */
     private void sayIfShared(NameInNetwork name) {
         List<String> places = endpoints.strangersCalled(name);
         if (!places.isEmpty() && said.isNew(name + " " + places)) {
             LOG.warn(
-                    "node {}: VNI {} has several endpoints called {}: {}; the name leads to all of them: give each a name of its own, or one service",
+                    "node {}: VNI {} has several endpoints called {}: {}; the name resolves to all of them: give each a unique name, or make them backends of one service",
                     self,
                     name.vni(),
                     name.folded(),

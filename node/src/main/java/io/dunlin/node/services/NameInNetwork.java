@@ -4,9 +4,9 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.Locale;
 
 /**
- * The name of a service or an endpoint in its network. Upper and lower case are one, as in DNS (RFC 4343).
+ * The name of a service or endpoint within its network. Names are case-insensitive, as in DNS (RFC 4343).
  *
- * @param folded to lower case
+ * @param folded the name in lower case
  */
 public record NameInNetwork(Vni vni, String folded) {
     public static NameInNetwork of(Vni vni, String name) {

@@ -14,14 +14,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which services there are, by what nodes tell: this one and others. Of several with one name the eldest is the service, whoever tells it; of several
- * with one VIP, the eldest has it, and the others are none. The same at every node. Under the node's lock.
+ * The service definitions announced by this node and by others. Of several definitions with the same name, the oldest
+ * wins, whichever node announces it. Of several services with the same virtual IP, the oldest keeps it and the others
+ * are ignored. All nodes reach the same result. Guarded by the node's lock.
  */
 public final class ServiceDefinitions {
     /**
-     * A service as a node tells it.
+     * A service as announced by one node.
      *
-     * @param isHeld since the node failed. The service stays: others may be its backends
+     * @param isHeld whether that node has failed. The service is retained, because it may have backends on other nodes
      */
     record Told(ServiceRecord record, String teller, boolean isHeld) {
         static final Comparator<Told> ELDEST_FIRST = Comparator.comparing(Told::record, ServiceRecord.ELDEST_FIRST)
@@ -43,10 +44,10 @@ public final class ServiceDefinitions {
     private final Map<Vip, TreeSet<Told>> byVip = new HashMap<>();
 
     /**
-     * A node tells a service under a key, or does so no more.
+     * Adds, replaces or removes a node's announcement under a key.
      *
-     * @param told null: no more
-     * @return the names of services that may be others now
+     * @param told the announcement, or null to remove it
+     * @return the names of the services that may have changed
      */
     Set<NameInNetwork> put(String teller, String key, @Nullable Told told) {
         var touched = new HashSet<NameInNetwork>();
@@ -68,13 +69,13 @@ public final class ServiceDefinitions {
         return touched;
     }
 
-    /** What a node tells under a key; null if nothing. */
+    /** Returns a node's announcement under a key, or null if there is none. */
     @Nullable
     Told told(String teller, String key) {
         return rows.get(new Row(teller, key));
     }
 
-    /** All that a node tells. */
+    /** Returns all announcements of a node. */
     List<Told> allOf(String teller) {
         var all = new ArrayList<Told>();
         rows.forEach((row, told) -> {
@@ -85,7 +86,7 @@ public final class ServiceDefinitions {
         return all;
     }
 
-    /** All that nodes tell of a network. */
+    /** Returns all announcements for a network. */
     List<Told> allIn(Vni vni) {
         return rows.values().stream()
                 .filter(told -> told.record().vni().equals(vni))
@@ -93,7 +94,8 @@ public final class ServiceDefinitions {
     }
 
     /**
-     * The name, and those of all that claim a VIP which some service of that name claims: which of these is the eldest decides about the VIPs of each.
+     * Marks a name as changed, together with all services that claim one of its virtual IPs, because the winner of each
+     * such address may change.
      */
     private void touch(NameInNetwork name, Set<NameInNetwork> touched) {
         touched.add(name);
@@ -117,14 +119,17 @@ public final class ServiceDefinitions {
         });
     }
 
-    /** The eldest of that name; null if nobody tells one. */
+    /** Returns the oldest definition with the given name, or null if there is none. */
     @Nullable
     public ServiceRecord eldest(NameInNetwork name) {
         TreeSet<Told> all = byName.get(name);
         return all == null ? null : all.first().record();
     }
 
-    /** The service of that name; null if nobody tells one, or an elder service has a VIP of its. */
+    /**
+     * Returns the effective service with the given name, or null if none is announced or an older service has one of
+     * its virtual IPs.
+     */
     @Nullable
     public ServiceRecord service(NameInNetwork name) {
         ServiceRecord record = eldest(name);
@@ -139,7 +144,7 @@ public final class ServiceDefinitions {
         return record;
     }
 
-    /** Which service has a VIP; null if none does. */
+    /** Returns the service that has a virtual IP, or null if there is none. */
     @Nullable
     public NameInNetwork ownerOf(Vni vni, IpAddress address) {
         TreeSet<Told> all = byVip.get(new Vip(vni, address));
@@ -154,7 +159,7 @@ public final class ServiceDefinitions {
         return null;
     }
 
-    /** Names of the nodes that tell the service of that name, and are there; not those that tell a younger one of that name. */
+    /** Returns the live nodes that announce the oldest definition with the given name. */
     List<String> tellersOf(NameInNetwork name) {
         return byName.getOrDefault(name, new TreeSet<>(Told.ELDEST_FIRST)).stream()
                 .filter(told -> !told.isHeld() && told.record().equals(eldest(name)))
@@ -163,7 +168,7 @@ public final class ServiceDefinitions {
                 .toList();
     }
 
-    /** All names of a network that somebody tells a service of. */
+    /** Returns the names of all announced services in a network. */
     Set<NameInNetwork> namesIn(Vni vni) {
         var names = new HashSet<NameInNetwork>();
         byName.keySet().forEach(name -> {

@@ -14,17 +14,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /**
- * Who wants to know of changes of services, and what they were not told yet. A watcher may call the node: what changes by that is told when all have been told
- * what changed before. One that throws is written down, and the others are told. Under the node's lock, but for the end of a watch.
+ * The service watchers and their pending notifications. A watcher may call the node; the resulting changes are
+ * delivered after all watchers have received the earlier ones. An exception from a watcher is logged, and the others
+ * are still notified. Guarded by the node's lock, except for closing a watch.
  */
 public final class ServiceWatches {
     private final ErrorLog errors;
-    private final List<Watch> watches = new CopyOnWriteArrayList<>(); // any thread ends one
+    private final List<Watch> watches = new CopyOnWriteArrayList<>(); // any thread may remove a watch
     private final Set<NameInNetwork> untold = new LinkedHashSet<>();
     private final List<Watch> ending = new ArrayList<>();
     private boolean isTelling;
 
-    /** Equals itself alone: a watcher may watch twice. */
+    /** One registration, compared by identity because a watcher may be registered twice. */
     private static final class Watch {
         final Vni vni;
         final ServiceWatcher watcher;
@@ -39,27 +40,27 @@ public final class ServiceWatches {
         this.errors = errors;
     }
 
-    /** Tells of each change of a network's services from now on, until it is closed or the network is. */
+    /** Registers a watcher for a network's services, until the returned handle or the network is closed. */
     public AutoCloseable add(Vni vni, ServiceWatcher watcher) {
         var watch = new Watch(vni, watcher);
         watches.add(watch);
         return () -> watches.remove(watch);
     }
 
-    /** Is to be told with the next {@link #tell}. */
+    /** Queues notifications for the next {@link #tell}. */
     void changed(Collection<NameInNetwork> services) {
         untold.addAll(services);
     }
 
-    /** The network is closed: its watches end when they have been told all. */
+    /** Removes the watches of a closed network once their pending notifications have been delivered. */
     void end(Vni vni) {
         watches.stream().filter(watch -> watch.vni.equals(vni)).forEach(ending::add);
     }
 
-    /** @param status what there is to be told of a service, when it is asked */
+    /** @param status returns the current status of a service at the time of each notification */
     void tell(Function<NameInNetwork, Optional<ServiceStatus>> status) {
         if (isTelling) {
-            return; // a watcher called the node: whoever told it goes on
+            return; // a reentrant call from a watcher; the outer call delivers the new changes
         }
         isTelling = true;
         try {
@@ -81,7 +82,7 @@ public final class ServiceWatches {
                 try {
                     watch.watcher.changed(service.folded(), status.apply(service));
                 } catch (RuntimeException e) {
-                    errors.record("a watcher of services", e);
+                    errors.record("service watcher", e);
                 }
             }
         }

@@ -1,7 +1,8 @@
 /**
- * Services, the endpoints behind them, and whether those serve: out of what this node has and the others tell.
+ * Services, their backends and the backends' health, combined from local state and gossip.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the other rooms of the node, and may change with any version.
+ * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
+ * node, and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.services;
