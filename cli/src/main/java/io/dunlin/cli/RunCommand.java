@@ -1,6 +1,5 @@
 package io.dunlin.cli;
 
-import io.dunlin.cluster.manager.Host;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.config.DeadEnds;
 import io.dunlin.daemon.config.ListenAddress;
@@ -29,8 +28,6 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -314,13 +311,7 @@ final class RunCommand implements Callable<Integer> {
 
     private NodeHost host(Optional<NodePlan> plan, Consumer<String> steps) {
         String node = plan.map(each -> each.node().name()).orElseGet(this::name);
-        Path directory = state != null
-                ? state
-                : StateDirectory.of(
-                        node,
-                        System.getProperty("user.name"),
-                        System.getenv(),
-                        Path.of(System.getProperty("user.home")));
+        Path directory = state != null ? state : StateDirectory.ofThisUser(node);
         return new NodeHost(
                 node,
                 file(steps),
@@ -328,7 +319,6 @@ final class RunCommand implements Callable<Integer> {
                 directory,
                 ControlPath.checked(
                         plan.map(RunCommand::control).orElseGet(() -> ControlPath.of(node, System.getenv()))),
-                Host.of(Clock.systemUTC(), new SecureRandom()),
                 unsafeShowKeys,
                 steps);
     }

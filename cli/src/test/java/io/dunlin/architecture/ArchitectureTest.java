@@ -89,7 +89,7 @@ class ArchitectureTest {
             "io.dunlin.swarm.MemorySwarm",
             "io.dunlin.swarm.OverlayPart",
             "io.dunlin.swarm.SwarmNode",
-            "io.dunlin.swarm.ThisHost");
+            "io.dunlin.swarm.assembly.ThisHost");
 
     private static final DescribedPredicate<JavaClass> JDK_AND_ANNOTATIONS =
             resideInAnyPackage("java..", "javax..", "jdk..", "org.jspecify..").as("the JDK and JSpecify");

@@ -1,11 +1,8 @@
 package io.dunlin.cli;
 
-import io.dunlin.cluster.manager.Host;
 import io.dunlin.daemon.lifecycle.NodeHost;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -27,7 +24,6 @@ public final class ExampleHost implements AutoCloseable {
                 UnaryOperator.identity(),
                 directory.resolve("state"),
                 socket,
-                Host.of(Clock.systemUTC(), new SecureRandom()),
                 false,
                 _ -> {});
         var _ = process.start(Optional.empty());

@@ -11,12 +11,15 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.platform.MemoryPlatform;
+import io.dunlin.swarm.assembly.EmbeddedNode;
+import io.dunlin.swarm.assembly.SwarmAgent;
+import io.dunlin.swarm.assembly.ThisHost;
 import io.dunlin.swarm.manage.Ingress;
-import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -120,8 +123,16 @@ public final class MemorySwarm implements AutoCloseable {
                 gossip.config(address.toString(), address.toString()).profile(Profile.local());
         var config = SwarmSettings.complete(NodeConfig.named(name).dataPath(address.toString()), part, settings);
         OverlayNode node = OverlayNode.start(config, NodeOptions.DEFAULT, new SwarmManagers(part, host), platform);
-        var overlay = new OverlayPart(part, host, gossip, node, List.copyOf(runners), _ -> {}, part::end);
-        var added = new SwarmNode(overlay, new ManagedSwarm(part, host, node));
+        Closeable membership = () -> {
+            gossip.close();
+            part.end();
+        };
+        var embedded = new EmbeddedNode(
+                membership,
+                node,
+                (overlay, reconciler, agent) -> new SwarmAgent(part, host, overlay, reconciler, agent),
+                new SwarmAgent.Settings(runners, false, _ -> {}));
+        var added = new SwarmNode(embedded, null);
         members.put(name, new Member(added, part, at));
         return added;
     }

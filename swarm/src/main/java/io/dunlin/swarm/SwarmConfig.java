@@ -1,9 +1,10 @@
 package io.dunlin.swarm;
 
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
+import io.dunlin.swarm.assembly.SwarmAgent;
+import io.dunlin.swarm.assembly.SwarmMembership;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ public final class SwarmConfig {
     private final HostPort listen;
     private final Consumer<String> news;
     private final List<TaskRunner> runners;
+    private final boolean publishesPorts;
 
     /** The options that do not follow from the other settings. */
     private final NodeOptions tuning;
@@ -38,7 +40,8 @@ public final class SwarmConfig {
             HostPort listen,
             Consumer<String> news,
             List<TaskRunner> runners,
-            NodeOptions tuning) {
+            NodeOptions tuning,
+            boolean publishesPorts) {
         this.node = node;
         this.directory = directory;
         this.advertise = advertise;
@@ -46,6 +49,7 @@ public final class SwarmConfig {
         this.news = news;
         this.runners = List.copyOf(runners);
         this.tuning = tuning;
+        this.publishesPorts = publishesPorts;
     }
 
     /**
@@ -64,13 +68,20 @@ public final class SwarmConfig {
                     + "\" has gossip settings: in a swarm they come from the managers, leave them out");
         }
         return new SwarmConfig(
-                node, directory, null, new HostPort("0.0.0.0", MANAGER_PORT), _ -> {}, List.of(), NodeOptions.DEFAULT);
+                node,
+                directory,
+                null,
+                new HostPort("0.0.0.0", MANAGER_PORT),
+                _ -> {},
+                List.of(),
+                NodeOptions.DEFAULT,
+                false);
     }
 
     /** Has others reach this host at another address than the data path's: a router translates one to the other. */
     public SwarmConfig advertise(String address) {
         var _ = NodeOptions.DEFAULT.advertise(address); // checked here, and not when the node starts
-        return new SwarmConfig(node, directory, address, listen, news, runners, tuning);
+        return new SwarmConfig(node, directory, address, listen, news, runners, tuning, publishesPorts);
     }
 
     /**
@@ -80,33 +91,60 @@ public final class SwarmConfig {
      */
     public SwarmConfig listen(String address) {
         return new SwarmConfig(
-                node, directory, advertise, HostPort.parse(address, MANAGER_PORT), news, runners, tuning);
+                node,
+                directory,
+                advertise,
+                HostPort.parse(address, MANAGER_PORT),
+                news,
+                runners,
+                tuning,
+                publishesPorts);
     }
 
     /** Hands on what happens, a line each, for people. On any thread. */
     public SwarmConfig news(Consumer<String> lines) {
-        return new SwarmConfig(node, directory, advertise, listen, lines, runners, tuning);
+        return new SwarmConfig(node, directory, advertise, listen, lines, runners, tuning, publishesPorts);
     }
 
-    /** Has the node run tasks of this runner's kind: {@link Swarm#createService} makes them. Without any it runs none. */
+    /**
+     * Makes the node part of the routing mesh: it listens on every port that the swarm's services publish, and forwards the connections to their backends on
+     * any node, as {@code overlay-node} does. This needs no privilege for ports from 1024. By default, an embedded node opens no published port.
+     *
+     * <p>The node then joins the networks of those services by itself, so get them from {@link SwarmNode#network} rather than from the overlay node. A port that
+     * cannot be opened is retried, and is listed in the node's {@linkplain io.dunlin.node.OverlayNode#health health} until then.
+     */
+    public SwarmConfig publishPorts() {
+        return new SwarmConfig(node, directory, advertise, listen, news, runners, tuning, true);
+    }
+
+    /**
+     * Makes the node run tasks of the runner's kind, which {@link Swarm#createService} creates. By default, the node runs no tasks. The runners for programs
+     * and container images are in the module {@code io.dunlin.runners}: see its class {@code TaskRunners}.
+     */
     public SwarmConfig runs(TaskRunner runner) {
         var all = new ArrayList<>(runners);
         all.add(runner);
-        return new SwarmConfig(node, directory, advertise, listen, news, all, tuning);
+        return new SwarmConfig(node, directory, advertise, listen, news, all, tuning, publishesPorts);
     }
 
     /** Sets how long closing waits for the data of closed sockets, as {@link NodeOptions#drainTimeout(Duration)} does. */
     public SwarmConfig drainTimeout(Duration timeout) {
-        return new SwarmConfig(node, directory, advertise, listen, news, runners, tuning.drainTimeout(timeout));
+        return new SwarmConfig(
+                node, directory, advertise, listen, news, runners, tuning.drainTimeout(timeout), publishesPorts);
     }
 
     /** Limits the heap that the node's TCP connections hold together, as {@link NodeOptions#bufferLimit} does. */
     public SwarmConfig bufferLimit(long bytes) {
-        return new SwarmConfig(node, directory, advertise, listen, news, runners, tuning.bufferLimit(bytes));
+        return new SwarmConfig(
+                node, directory, advertise, listen, news, runners, tuning.bufferLimit(bytes), publishesPorts);
     }
 
-    List<TaskRunner> runners() {
-        return runners;
+    SwarmMembership.Settings membership() {
+        return new SwarmMembership.Settings(node.name(), directory, listen, reachedAt(), news);
+    }
+
+    SwarmAgent.Settings agent() {
+        return new SwarmAgent.Settings(runners, publishesPorts, news);
     }
 
     public NodeConfig node() {
@@ -117,22 +155,13 @@ public final class SwarmConfig {
         return directory;
     }
 
-    HostPort listen() {
-        return listen;
-    }
-
-    Consumer<String> news() {
-        return news;
-    }
-
     /** Where others reach this host. */
     String reachedAt() {
         return advertise == null ? Objects.requireNonNull(node.dataPath()).toString() : advertise;
     }
 
     NodeOptions options() {
-        var options = tuning.gateway(GatewayRules.DEFAULT.closePort(listen.port()));
-        return advertise == null ? options : options.advertise(advertise);
+        return advertise == null ? tuning : tuning.advertise(advertise);
     }
 
     @Override

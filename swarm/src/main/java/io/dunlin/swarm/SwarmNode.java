@@ -1,27 +1,17 @@
 package io.dunlin.swarm;
 
-import io.dunlin.cluster.identity.JoinToken;
-import io.dunlin.cluster.manager.Backup;
-import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.Membership;
-import io.dunlin.cluster.manager.Memberships;
-import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.Role;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.swarm.manage.BackupFile;
-import io.dunlin.swarm.manage.Ingress;
-import io.dunlin.swarm.manage.ManagedSwarm;
-import io.dunlin.swarm.overlay.SwarmGossip;
-import io.dunlin.swarm.overlay.SwarmManagers;
-import io.dunlin.swarm.overlay.SwarmSettings;
+import io.dunlin.swarm.assembly.EmbeddedNode;
+import io.dunlin.swarm.assembly.SwarmBackup;
+import io.dunlin.swarm.assembly.SwarmMembership;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -42,29 +32,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread. {@link MemorySwarm} has the same for tests, without sockets.
  */
 public final class SwarmNode implements AutoCloseable {
-    /** How long a change may wait for managers to agree. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private final EmbeddedNode node;
 
-    private final OverlayPart overlay;
-    private final Swarm swarm;
+    /** Null in a {@link MemorySwarm}. */
+    private final @Nullable SwarmMembership membership;
 
-    /** Null: the swarm is in memory. */
-    private final @Nullable Place place;
-
-    /** A node's place on a host. */
-    private record Place(Membership membership, Path directory) {}
-
-    private SwarmNode(SwarmConfig config, Host host, Membership membership) throws IOException {
-        this.place = new Place(membership, config.directory());
-        this.overlay = start(config, host, membership);
-        this.swarm = new ManagedSwarm(membership, host, overlay.node());
-    }
-
-    /** For a swarm in memory. */
-    SwarmNode(OverlayPart overlay, Swarm swarm) {
-        this.overlay = overlay;
-        this.swarm = swarm;
-        this.place = null;
+    SwarmNode(EmbeddedNode node, @Nullable SwarmMembership membership) {
+        this.node = node;
+        this.membership = membership;
     }
 
     // ------------------------------------------------------------------ how it begins
@@ -76,15 +51,13 @@ public final class SwarmNode implements AutoCloseable {
      */
     public static SwarmNode init(SwarmConfig config) throws IOException {
         requireNone(config);
-        return begin(config, host -> {
-            Membership membership = Memberships.found(
-                    setup(config, host),
-                    config.reachedAt(),
-                    config.node().pools().ranges(),
-                    config.node().port());
-            Ingress.make(membership.requireManager(), host);
-            return membership;
-        });
+        return start(
+                config,
+                SwarmMembership.init(
+                        config.membership(),
+                        config.node().pools().ranges(),
+                        config.node().port()),
+                SwarmMembership::createIngressNetwork);
     }
 
     /**
@@ -97,9 +70,7 @@ public final class SwarmNode implements AutoCloseable {
      */
     public static SwarmNode join(SwarmConfig config, String token, String... managers) throws IOException {
         requireNone(config);
-        JoinToken parsed = JoinToken.parse(token);
-        List<InetSocketAddress> at = addresses(managers);
-        return begin(config, host -> Memberships.join(setup(config, host), config.reachedAt(), parsed, at));
+        return start(config, SwarmMembership.join(config.membership(), token, addresses(managers)));
     }
 
     private static List<InetSocketAddress> addresses(String... managers) {
@@ -121,22 +92,13 @@ public final class SwarmNode implements AutoCloseable {
             throw new IOException(config.directory() + " is of no swarm: join one with a token");
         }
         List<InetSocketAddress> at = addresses(managers);
-        return begin(config, host -> {
-            Membership membership = Memberships.resume(setup(config, host), config.reachedAt());
-            try {
-                membership.findManagers(at);
-                return membership;
-            } catch (IOException | RuntimeException e) {
-                membership.close();
-                throw e;
-            }
-        });
+        return start(config, SwarmMembership.resume(config.membership()), membership -> membership.findManagers(at));
     }
 
     /** Goes on in the swarm that the node's directory is of. No manager is needed for what the node had. Empty: there is none yet. */
     public static Optional<SwarmNode> resume(SwarmConfig config) throws IOException {
         return isThere(config)
-                ? Optional.of(begin(config, host -> Memberships.resume(setup(config, host), config.reachedAt())))
+                ? Optional.of(start(config, SwarmMembership.resume(config.membership())))
                 : Optional.empty();
     }
 
@@ -146,18 +108,17 @@ public final class SwarmNode implements AutoCloseable {
      * @throws IOException if this node was none of its managers
      */
     public static SwarmNode resumeAlone(SwarmConfig config) throws IOException {
-        return begin(config, host -> Memberships.resumeAlone(setup(config, host), config.reachedAt()));
+        return start(config, SwarmMembership.forceNewCluster(config.membership()));
     }
 
     /** Begins again with a swarm of which a {@linkplain #backup backup} is left, on any host. */
     public static SwarmNode restore(SwarmConfig config, Path backup) throws IOException {
         requireNone(config);
-        Backup read = Backup.read(backup);
-        return begin(config, host -> Memberships.restore(setup(config, host), config.reachedAt(), read));
+        return start(config, SwarmMembership.restore(config.membership(), SwarmBackup.read(backup)));
     }
 
     private static boolean isThere(SwarmConfig config) throws IOException {
-        return Files.exists(config.directory()) && Memberships.isThere(config.directory());
+        return SwarmMembership.exists(config.directory());
     }
 
     private static void requireNone(SwarmConfig config) throws IOException {
@@ -167,51 +128,36 @@ public final class SwarmNode implements AutoCloseable {
         }
     }
 
-    /** Comes into a swarm, or back to it. */
-    private interface Way {
-        Membership enter(Host host) throws IOException;
+    /** A step between opening the membership and starting the node. */
+    private interface Preparation {
+        void run(SwarmMembership membership) throws IOException;
     }
 
-    private static SwarmNode begin(SwarmConfig config, Way way) throws IOException {
-        Host host = ThisHost.get();
-        Membership membership = way.enter(host);
+    private static SwarmNode start(SwarmConfig config, SwarmMembership membership) throws IOException {
+        return start(config, membership, _ -> {});
+    }
+
+    /** Starts a node on the membership. If that fails, closes everything, including the membership. */
+    private static SwarmNode start(SwarmConfig config, SwarmMembership membership, Preparation preparation)
+            throws IOException {
+        var started = new ArrayDeque<Closeable>(List.of(membership));
         try {
-            var _ = membership.await(_ -> true, PATIENCE);
-            return new SwarmNode(config, host, membership);
+            preparation.run(membership);
+            membership.activate();
+            OverlayNode overlay = membership.startNode(config.node(), config.options(), config.reachedAt());
+            started.push(overlay::close);
+            var node = new EmbeddedNode(membership, overlay, membership::startAgent, config.agent());
+            started.push(node);
+            node.startExtensions(config.directory());
+            return new SwarmNode(node, membership);
         } catch (IOException | RuntimeException e) {
-            membership.close();
-            throw e;
-        }
-    }
-
-    private static Membership.Setup setup(SwarmConfig config, Host host) {
-        var listen =
-                new InetSocketAddress(config.listen().host(), config.listen().port());
-        return new Membership.Setup(config.node().name(), config.directory(), listen, host, PATIENCE);
-    }
-
-    private static OverlayPart start(SwarmConfig config, Host host, Membership membership) throws IOException {
-        var node = config.node().keys().ringFile() == null
-                ? config.node()
-                        .keys(config.node()
-                                .keys()
-                                .ringFile(SwarmSettings.usableRing(config.directory(), config.news())))
-                : config.node();
-        SwarmGossip gossip = SwarmGossip.of(membership);
-        try {
-            String dataPath = String.valueOf(node.dataPath());
-            var complete = SwarmSettings.complete(node, membership, gossip.config(dataPath, config.reachedAt()));
-            var managers = new SwarmManagers(membership, host);
-            return new OverlayPart(
-                    membership,
-                    host,
-                    gossip,
-                    OverlayNode.start(complete, config.options(), managers),
-                    config.runners(),
-                    config.news(),
-                    membership);
-        } catch (IOException | RuntimeException e) {
-            gossip.close();
+            for (Closeable each : started) {
+                try {
+                    each.close();
+                } catch (IOException second) {
+                    e.addSuppressed(second);
+                }
+            }
             throw e;
         }
     }
@@ -220,12 +166,12 @@ public final class SwarmNode implements AutoCloseable {
 
     /** What managers decide, and how to change it. */
     public Swarm swarm() {
-        return swarm;
+        return node.swarm();
     }
 
     /** The node itself: its peers, counters, traces and the networks that it takes part in. */
     public OverlayNode overlay() {
-        return overlay.node();
+        return node.node();
     }
 
     /**
@@ -234,40 +180,28 @@ public final class SwarmNode implements AutoCloseable {
      * @throws IllegalStateException if the swarm has no such network
      */
     public OverlayNetwork network(String name) {
-        overlay.use(name);
-        return overlay.node().networks().stream()
-                .filter(each -> each.spec().name().equalsIgnoreCase(name))
-                .findFirst()
-                .orElseGet(() -> overlay.node().network(NetworkSpec.named(name)));
+        return node.network(name);
     }
 
-    private Place requirePlace() {
-        return Optional.ofNullable(place)
+    private SwarmMembership requireMembership() {
+        return Optional.ofNullable(membership)
                 .orElseThrow(() -> new IllegalStateException(
                         "this swarm is in memory alone: it has no tokens, and no files to leave or to back up"));
     }
 
     /** What nodes join with, on a manager. Whoever has it can let nodes in: it is for no log. */
     public String joinToken(SwarmRole role) throws IOException {
-        return requirePlace()
-                .membership()
-                .requireManager()
-                .token(Role.valueOf(role.name()))
-                .text();
+        return requireMembership().credentials().joinToken(role);
     }
 
     /** Makes the token of this role worthless, and another one. Nodes that joined stay. */
     public String rotateJoinToken(SwarmRole role) throws IOException {
-        return requirePlace()
-                .membership()
-                .requireManager()
-                .turnToken(Role.valueOf(role.name()))
-                .text();
+        return requireMembership().credentials().rotateJoinToken(role);
     }
 
     /** The swarm's root certificates, as PEM: one, and two while nodes get certificates of the next. On a manager. */
     public List<String> rootCertificates() throws IOException {
-        return requirePlace().membership().requireManager().read(ClusterState::roots);
+        return requireMembership().credentials().rootCertificates();
     }
 
     /**
@@ -275,17 +209,17 @@ public final class SwarmNode implements AutoCloseable {
      * root before is trusted no more, and tokens of its time are worthless.
      */
     public void replaceRoot() throws IOException {
-        requirePlace().membership().requireManager().replaceRoot();
+        requireMembership().credentials().rotateRoot();
     }
 
     /** The names of nodes that a replacement of the root still waits for. On a manager. */
     public List<String> uncertified() throws IOException {
-        return requirePlace().membership().requireManager().uncertified();
+        return requireMembership().credentials().uncertified();
     }
 
     /** Says for how long the certificates hold that nodes get from now on, an hour to ten years, on a manager. Without it 90 days. */
     public void certificateLife(Duration life) throws IOException {
-        requirePlace().membership().requireManager().certificateLife(life);
+        requireMembership().credentials().certificateLifetime(life);
     }
 
     /**
@@ -294,7 +228,7 @@ public final class SwarmNode implements AutoCloseable {
      * @throws java.nio.file.FileAlreadyExistsException if there is such a file
      */
     public void backup(Path file) throws IOException {
-        BackupFile.write(requirePlace().membership().requireManager().backup(), file);
+        requireMembership().backup().write(file);
     }
 
     /**
@@ -303,16 +237,16 @@ public final class SwarmNode implements AutoCloseable {
      * @param isForced also if no manager hears of it, or if it is a manager. The last manager takes the swarm with it
      */
     public void leave(boolean isForced) throws IOException {
-        Place left = requirePlace();
-        overlay.node().drainSockets(); // Peers drop this node's packets once it has left.
-        left.membership().leave(isForced);
+        SwarmMembership left = requireMembership();
+        overlay().drainSockets(); // Peers drop this node's packets once it has left.
+        left.leave(isForced);
         close();
-        Files.deleteIfExists(SwarmSettings.ring(left.directory()));
+        left.deleteKeyRing();
     }
 
     /** Ends the node. Its swarm keeps its place, its networks and its addresses. Idempotent. */
     @Override
     public void close() throws IOException {
-        overlay.close();
+        node.close();
     }
 }

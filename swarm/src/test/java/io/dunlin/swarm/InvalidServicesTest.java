@@ -20,15 +20,16 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.platform.MemoryPlatform;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.swarm.assembly.NetworkAgent;
+import io.dunlin.swarm.assembly.ThisHost;
 import io.dunlin.swarm.manage.ManagedSwarm;
-import io.dunlin.swarm.overlay.ServiceKeeper;
 import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
-import io.dunlin.swarm.overlay.SwarmServices;
 import io.dunlin.swarm.overlay.SwarmSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.tasks.JoinedNetworks;
 import io.dunlin.swarm.tasks.Orchestrator;
 import io.dunlin.swarm.tasks.TaskAgent;
 import java.io.IOException;
@@ -59,8 +60,8 @@ class InvalidServicesTest {
     private MemoryPart part;
     private SwarmGossip gossip;
     private OverlayNode node;
-    private ServiceKeeper offers;
-    private SwarmServices services;
+    private final Upkeep upkeep = new Upkeep();
+    private NetworkAgent services;
     private TaskAgent keeper;
     private Orchestrator leader;
     private Swarm swarm;
@@ -115,10 +116,8 @@ class InvalidServicesTest {
                 new MemoryPlatform((_, _) -> true));
         swarm = new ManagedSwarm(part, host, node);
         swarm.createNetwork(SwarmNetworkSpec.named("backend"));
-        offers = new ServiceKeeper(node, log::add);
-        services = new SwarmServices(part, offers::offer, log::add);
-        var networks = new JoinedNetworks(node, () -> offers.offer(services.now()));
-        keeper = new TaskAgent(part, host, List.of(new Endpoints()), Resources.NONE, networks, log::add);
+        services = new NetworkAgent(part, NetworkReconciler.shared(node, upkeep, log::add), false, log::add);
+        keeper = new TaskAgent(part, host, List.of(new Endpoints()), Resources.NONE, services, log::add);
         leader = new Orchestrator(part, host, node, log::add);
     }
 
@@ -127,7 +126,7 @@ class InvalidServicesTest {
         leader.close();
         keeper.close();
         services.close();
-        offers.close();
+        upkeep.close();
         node.close();
         gossip.close();
         part.end();

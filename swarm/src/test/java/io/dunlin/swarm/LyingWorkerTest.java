@@ -21,6 +21,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
+import io.dunlin.swarm.assembly.ThisHost;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;

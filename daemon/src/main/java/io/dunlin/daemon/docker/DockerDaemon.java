@@ -10,10 +10,10 @@ import io.dunlin.docker.DockerPlugin;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.Participation;
+import io.dunlin.runners.containers.DockerDriver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * @param directory for what is to be found again when the node starts anew
  */
 public record DockerDaemon(Path directory) implements Integration {
-    private static final String STATE = "docker.json";
+
     private static final String GRANTS = "grants";
 
     /** Has the node remember which addresses it granted, wherever its file says nothing of that: containers run on while it starts anew. */
@@ -44,12 +44,8 @@ public record DockerDaemon(Path directory) implements Integration {
             return List::of;
         }
         try {
-            return new Serving(DockerPlugin.start(
-                    new DockersNetworks(networks, participation),
-                    plan.docker().get(),
-                    directory.resolve(STATE),
-                    new SecureRandom(),
-                    lines));
+            return new Serving(
+                    DockerDriver.start(networks, participation, plan.docker().get(), directory, lines));
         } catch (IOException e) {
             throw new BadInput("docker: " + OneLine.reason(e), e);
         }

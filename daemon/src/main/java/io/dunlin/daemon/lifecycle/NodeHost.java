@@ -1,9 +1,9 @@
 package io.dunlin.daemon.lifecycle;
 
-import io.dunlin.cluster.manager.Host;
 import io.dunlin.daemon.api.ControlDesk;
 import io.dunlin.daemon.cni.CniRuntimes;
 import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.docker.DockerDaemon;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
@@ -51,7 +51,6 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
             UnaryOperator<NodePlan> given,
             Path directory,
             Path control,
-            Host host,
             boolean mayReveal,
             Consumer<String> steps) {
         this.name = name;
@@ -60,7 +59,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         this.directory = directory;
         this.mayReveal = mayReveal;
         this.steps = steps;
-        this.swarm = new SwarmHost(name, directory, host, this, steps);
+        this.swarm = new SwarmHost(name, directory, this, steps);
         this.desk = new ControlDesk(control, Routes.forHost(swarm));
     }
 
@@ -165,6 +164,20 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         } catch (IOException e) { // the node carries packets all the same
             steps.accept("no warm-up, the first traffic will be slow: " + OneLine.of(e));
         }
+    }
+
+    /**
+     * Reloads the configuration file and returns the outcome.
+     *
+     * @throws BadInput if the file is invalid; nothing has changed then
+     * @throws IllegalStateException if no node is running
+     */
+    public FileReload.Outcome reload() throws InterruptedException {
+        return Optional.ofNullable(node)
+                .flatMap(NodeSupervisor::runningUnlessDown)
+                .orElseThrow(() ->
+                        new IllegalStateException("node " + name + " is not running: it reads the file when it starts"))
+                .reload();
     }
 
     /** Has the node read its file again, and says what that changed. */

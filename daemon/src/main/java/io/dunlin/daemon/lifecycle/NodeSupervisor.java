@@ -142,11 +142,12 @@ public final class NodeSupervisor implements AutoCloseable {
 
     /** As {@link RunningNode#reload}, after a move that is under way. */
     void reload(String why) {
-        Optional<RunningNode> now;
-        synchronized (this) {
-            now = isDown ? Optional.empty() : Optional.of(running); // to start it, the file is read again
-        }
-        now.ifPresent(node -> node.reload(why));
+        runningUnlessDown().ifPresent(node -> node.reload(why));
+    }
+
+    /** Waits for a move in progress and returns the node, or empty if it has not started at its new address. That start reads the file again. */
+    synchronized Optional<RunningNode> runningUnlessDown() {
+        return isDown ? Optional.empty() : Optional.of(running);
     }
 
     private void follow() {

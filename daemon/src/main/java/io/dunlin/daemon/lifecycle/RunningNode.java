@@ -174,6 +174,11 @@ public final class RunningNode implements AutoCloseable {
         }
     }
 
+    /** Reloads the configuration file and returns the outcome. */
+    FileReload.Outcome reload() throws InterruptedException {
+        return reload.run();
+    }
+
     /** What a file says, and what commands have made here. */
     NodePlan withCommands(NodePlan file) {
         return file.networks(reload.rules()

@@ -21,4 +21,9 @@ public final class StateDirectory {
                         : home.resolve(".local").resolve("state");
         return state.resolve("dunlin").resolve(name);
     }
+
+    /** Returns the directory of the node {@code name} for the user who runs this JVM. */
+    public static Path ofThisUser(String name) {
+        return of(name, System.getProperty("user.name"), System.getenv(), Path.of(System.getProperty("user.home")));
+    }
 }

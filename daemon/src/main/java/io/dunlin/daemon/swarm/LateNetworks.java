@@ -1,9 +1,9 @@
 package io.dunlin.daemon.swarm;
 
-import io.dunlin.cluster.manager.Host;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.RejectedStateException;
+import io.dunlin.swarm.assembly.NetworkAgent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,9 +26,8 @@ final class LateNetworks implements AutoCloseable {
     LateNetworks(
             List<DesiredNetwork> missing,
             NetworkReconciler networks,
-            OfferedServices services,
+            NetworkAgent services,
             Predicate<String> isThere,
-            Host host,
             Consumer<String> lines) {
         missing.forEach(each -> lines.accept("network " + each.name()
                 + " waits: the swarm does not have it (\"overlay-node network create --attachable " + each.name()
@@ -43,7 +42,7 @@ final class LateNetworks implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("late-networks").start(() -> {
             try {
                 while (!late.isEmpty()) {
-                    host.pause().sleep(LOOK);
+                    Thread.sleep(LOOK);
                     late.removeIf(each -> isThere.test(each.name()) && isUp(each, networks, services, news));
                 }
             } catch (InterruptedException e) {
@@ -53,9 +52,9 @@ final class LateNetworks implements AutoCloseable {
     }
 
     private static boolean isUp(
-            DesiredNetwork network, NetworkReconciler networks, OfferedServices services, Consumer<String> lines) {
+            DesiredNetwork network, NetworkReconciler networks, NetworkAgent services, Consumer<String> lines) {
         try {
-            var _ = networks.change(wanted -> services.complete(wanted.with(network)));
+            var _ = networks.change(wanted -> services.withServices(wanted.with(network)));
             return true;
         } catch (RejectedStateException e) {
             lines.accept("network " + network.name() + " waits: " + e.getMessage());

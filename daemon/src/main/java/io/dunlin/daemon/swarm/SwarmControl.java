@@ -3,8 +3,7 @@ package io.dunlin.daemon.swarm;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.manage.TaskRules;
-import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.assembly.SwarmAgent;
 import java.util.function.BooleanSupplier;
 
 /** What the control API may ask of a running swarm node. Valid until the overlay node stops. Thread-safe. */
@@ -29,6 +28,6 @@ public final class SwarmControl {
 
     /** Throws what {@link Swarm#updateTasks} would throw for an invalid update, without changing anything. */
     public static void checkUpdate(TaskSpec oldSpec, Replicas oldReplicas, TaskSpec newSpec, Replicas newReplicas) {
-        TaskRules.check(TaskSettings.of(oldSpec, oldReplicas), TaskSettings.of(newSpec, newReplicas));
+        SwarmAgent.checkUpdate(oldSpec, oldReplicas, newSpec, newReplicas);
     }
 }

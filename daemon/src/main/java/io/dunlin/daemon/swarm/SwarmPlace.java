@@ -2,11 +2,11 @@ package io.dunlin.daemon.swarm;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.daemon.config.InterfaceAddress;
 import io.dunlin.daemon.config.TypedAddress;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.swarm.assembly.MemberFile;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -150,8 +150,10 @@ public record SwarmPlace(
     }
 
     static SwarmPlace read(Path directory) throws IOException {
-        try (var files = new DiskFiles(directory)) {
-            byte[] kept = files.read(FILE).orElseThrow(() -> new IllegalArgumentException("it is missing"));
+        try {
+            byte[] kept = new MemberFile(directory, FILE)
+                    .read()
+                    .orElseThrow(() -> new IllegalArgumentException("it is missing"));
             SwarmPlace place = JSON.readValue(new String(kept, StandardCharsets.UTF_8), SwarmPlace.class);
             if (place == null) {
                 throw new IllegalArgumentException("it has nothing");
@@ -193,14 +195,10 @@ public record SwarmPlace(
     }
 
     void write(Path directory) throws IOException {
-        try (var files = new DiskFiles(directory)) {
-            files.replace(FILE, JSON.writeValueAsBytes(this));
-        }
+        new MemberFile(directory, FILE).write(JSON.writeValueAsBytes(this));
     }
 
     static void remove(Path directory) throws IOException {
-        try (var files = new DiskFiles(directory)) {
-            files.remove(FILE);
-        }
+        new MemberFile(directory, FILE).delete();
     }
 }

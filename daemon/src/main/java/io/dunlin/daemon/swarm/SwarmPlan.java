@@ -16,7 +16,7 @@ final class SwarmPlan {
     private SwarmPlan() {}
 
     /** @throws BadInput if the interface that it sits on has no address now */
-    static NodePlan of(String name, SwarmNode node) {
+    static NodePlan of(String name, SwarmMode node) {
         String place = node.place().dataPathPlace();
         String address = InterfaceAddress.isName(place)
                 ? InterfaceAddress.find(place)
@@ -24,9 +24,7 @@ final class SwarmPlan {
                         .orElseThrow(() -> new BadInput("interface " + place + " has no address"))
                 : place;
         int given = node.place().dataPathPort();
-        int port = given != 0
-                ? given
-                : node.membership().news().orElseThrow().view().dataPathPort();
+        int port = given != 0 ? given : node.membership().dataPathPort();
         return new NodePlan(
                 "",
                 Map.of("dataPath.address", place),

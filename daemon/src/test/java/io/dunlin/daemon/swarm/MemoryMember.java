@@ -11,16 +11,16 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.platform.MemoryPlatform;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.upkeep.Upkeep;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.ServiceKeeper;
+import io.dunlin.swarm.assembly.NetworkAgent;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
-import io.dunlin.swarm.overlay.SwarmServices;
 import io.dunlin.swarm.overlay.SwarmSettings;
-import io.dunlin.swarm.tasks.JoinedNetworks;
 import io.dunlin.swarm.tasks.Orchestrator;
 import io.dunlin.swarm.tasks.TaskAgent;
 import java.io.Closeable;
@@ -37,14 +37,14 @@ import java.util.stream.Stream;
 final class MemoryMember implements Closeable {
     final MemoryPart part;
     final OverlayNode node;
-    final SwarmServices services;
+    final NetworkAgent services;
 
     /** What the JDK would have refused when starting or stopping a real process. */
     private final List<String> unrunnable = new CopyOnWriteArrayList<>();
 
     private final Host host;
     private final SwarmGossip gossip;
-    private final ServiceKeeper offers;
+    private final Upkeep upkeep = new Upkeep();
     private final TaskAgent keeper;
     private Orchestrator leader;
 
@@ -58,10 +58,8 @@ final class MemoryMember implements Closeable {
                 part,
                 gossip.config(address, address).profile(Profile.local()));
         node = OverlayNode.start(config, NodeOptions.DEFAULT, new SwarmManagers(part, host), platform);
-        offers = new ServiceKeeper(node, _ -> {});
-        services = new SwarmServices(part, offers::offer, _ -> {});
-        var networks = new JoinedNetworks(node, () -> offers.offer(services.now()));
-        keeper = new TaskAgent(part, host, List.of(new Runner()), new Resources(4000, 1L << 32), networks, _ -> {});
+        services = new NetworkAgent(part, NetworkReconciler.shared(node, upkeep, _ -> {}), false, _ -> {});
+        keeper = new TaskAgent(part, host, List.of(new Runner()), new Resources(4000, 1L << 32), services, _ -> {});
         leader = new Orchestrator(part, host, node, _ -> {});
     }
 
@@ -122,7 +120,7 @@ final class MemoryMember implements Closeable {
         leader.close();
         keeper.close();
         services.close();
-        offers.close();
+        upkeep.close();
         node.close();
         gossip.close();
         part.end();

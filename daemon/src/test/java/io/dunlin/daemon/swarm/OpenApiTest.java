@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.dunlin.cluster.manager.Host;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.reply.EndpointsReply;
@@ -36,8 +35,6 @@ import io.dunlin.swarm.overlay.ServiceJson;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +58,6 @@ class OpenApiTest extends NodeUnderControl {
         var host = new SwarmHost(
                 "n",
                 directory.resolve("swarm"),
-                Host.of(Clock.systemUTC(), new SecureRandom()),
                 new SwarmHost.Node() {
                     @Override
                     public Optional<OverlayNode> running() {

@@ -16,6 +16,7 @@ final class Retries {
     private final Consumer<String> lines;
     private Duration pause = FIRST_PAUSE;
     private volatile @Nullable String reason;
+    private @Nullable String loggedReason;
     private boolean isDecided;
 
     /** @param what is put up, for people: {@code endpoint web.1} */
@@ -37,6 +38,7 @@ final class Retries {
             Attachment.Undo undo = attachment.attach();
             pause = FIRST_PAUSE;
             reason = null;
+            loggedReason = null;
             isDecided = true;
             return undo;
         } catch (IOException e) {
@@ -44,7 +46,8 @@ final class Retries {
         } catch (RuntimeException e) {
             if (!isDecided) {
                 isDecided = true;
-                reason = String.valueOf(e.getMessage()); // whoever catches it says it
+                reason = String.valueOf(
+                        e.getMessage()); // A caller that waits reports it. Otherwise the next attempt logs it.
                 throw e;
             }
             failed(e);
@@ -55,7 +58,8 @@ final class Retries {
     private void failed(Exception why) {
         String now = String.valueOf(why.getMessage());
         boolean isStopped = Thread.currentThread().isInterrupted(); // it is wanted no more, or the node ends
-        if (!now.equals(reason) && !isStopped) {
+        if (!now.equals(loggedReason) && !isStopped) {
+            loggedReason = now;
             lines.accept(what + " waits: " + now);
         }
         reason = now;

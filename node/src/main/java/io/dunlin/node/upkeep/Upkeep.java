@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -47,6 +48,9 @@ public final class Upkeep implements AutoCloseable {
         /** Counted down before the thread is interrupted: what it is working on may take the interrupt for its own. */
         final CountDownLatch closed = new CountDownLatch(1);
 
+        /** The exception that the last pass threw, or null if it returned normally. */
+        volatile @Nullable Throwable failure;
+
         Keeper(Kept kept, String name) {
             this.name = name;
             this.kept = kept;
@@ -56,16 +60,22 @@ public final class Upkeep implements AutoCloseable {
         private Duration look() {
             try {
                 Duration pause = kept.look();
+                failure = null;
                 if (kept.isSettled()) {
                     progress.settled().complete(null);
                 }
                 progress.tried().complete(null);
                 return pause;
             } catch (RuntimeException | Error e) {
+                failure = e;
                 progress.settled().completeExceptionally(e);
                 progress.tried().completeExceptionally(e);
                 return AFTER_FAILURE;
             }
+        }
+
+        Optional<String> waitsFor() {
+            return kept.waitsFor().or(() -> Optional.ofNullable(failure).map(Throwable::toString));
         }
 
         /** Nobody is to wait for what is kept no more. */
@@ -125,7 +135,7 @@ public final class Upkeep implements AutoCloseable {
             all = List.copyOf(keepers.values());
         }
         return all.stream()
-                .flatMap(keeper -> keeper.kept.waitsFor().stream().map(why -> new Waiting(keeper.name, why)))
+                .flatMap(keeper -> keeper.waitsFor().stream().map(why -> new Waiting(keeper.name, why)))
                 .toList();
     }
 

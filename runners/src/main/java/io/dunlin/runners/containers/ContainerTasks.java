@@ -1,6 +1,10 @@
 package io.dunlin.runners.containers;
 
+import io.dunlin.docker.DockerPlugin;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
 import io.dunlin.runners.containers.TaskEngine.Container;
 import io.dunlin.runners.programs.NamespaceSockets;
 import io.dunlin.runners.programs.SecretFiles;
@@ -9,35 +13,78 @@ import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.assembly.NodeExtension;
+import io.dunlin.swarm.overlay.Troubles;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs tasks as containers of the host's Docker or Podman. They outlive the node, and are found again. */
-public final class ContainerTasks implements TaskRunner {
+public final class ContainerTasks implements TaskRunner, NodeExtension {
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final int EXIT_OF_KILLED = 137;
 
+    private final List<Path> sockets;
     private final Path directory;
     private @Nullable HostEngine found; // under this
 
-    /** @param directory that has {@code docker.sock} or {@code podman/podman.sock}, now or later */
+    /** Creates a runner for the engine whose socket is, or will be, {@code docker.sock} or {@code podman/podman.sock} in the directory. */
     public ContainerTasks(Path directory) {
+        this(
+                List.of(
+                        directory.resolve(HostEngine.DOCKER),
+                        directory.resolve("podman").resolve(HostEngine.PODMAN)),
+                directory);
+    }
+
+    private ContainerTasks(List<Path> sockets, Path directory) {
+        this.sockets = sockets;
         this.directory = directory;
+    }
+
+    /** Creates a runner for the engine at the socket, whose file name tells Docker from Podman. */
+    public static ContainerTasks ofSocket(Path socket) {
+        Path absolute = socket.toAbsolutePath();
+        if (!absolute.endsWith(HostEngine.DOCKER) && !absolute.endsWith(HostEngine.PODMAN)) {
+            throw new IllegalArgumentException("invalid engine socket " + socket + ": expected a path that ends in "
+                    + HostEngine.DOCKER + " or " + HostEngine.PODMAN + ", such as /run/docker.sock");
+        }
+        return new ContainerTasks(List.of(absolute), Objects.requireNonNull(absolute.getParent()));
+    }
+
+    /** Starts Docker's network driver, through which Docker attaches containers. Podman needs none. */
+    @Override
+    public Closeable startOn(
+            OverlayNode node,
+            NetworkReconciler reconciler,
+            Participation participation,
+            Path state,
+            Consumer<String> log)
+            throws IOException {
+        if (!sockets.getFirst().endsWith(HostEngine.DOCKER)) {
+            return () -> {};
+        }
+        DockerPlugin driver = DockerDriver.start(reconciler, participation, directory, state, log);
+        node.health().include(() -> Troubles.asProblems(driver.troubles()));
+        return driver::close;
     }
 
     private synchronized HostEngine host() throws IOException {
         if (found == null) {
-            found = HostEngine.find(directory);
+            found = HostEngine.find(sockets, directory);
         }
         return found;
     }

@@ -4,25 +4,26 @@ import io.dunlin.docker.engine.EngineClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** The container engine that a host has. */
 record HostEngine(TaskEngine api, Wiring wiring) {
-    private static final String PODMAN = "podman.sock";
+    static final String DOCKER = "docker.sock";
+    static final String PODMAN = "podman.sock";
 
     /**
-     * Finds Docker, or else Podman, by their sockets.
+     * Connects to the first of the sockets that exists.
      *
-     * @param run the host's run-time directory
-     * @throws IOException if there is neither
+     * @param run the host's runtime directory
+     * @throws IOException if none exists
      */
-    static HostEngine find(Path run) throws IOException {
-        Path docker = run.resolve("docker.sock");
-        Path podman = run.resolve("podman").resolve(PODMAN);
-        Path socket = Stream.of(docker, podman)
+    static HostEngine find(List<Path> sockets, Path run) throws IOException {
+        Path socket = sockets.stream()
                 .filter(Files::exists)
                 .findFirst()
-                .orElseThrow(() -> new IOException("there is neither " + docker + " nor " + podman
+                .orElseThrow(() -> new IOException((sockets.size() == 1 ? "there is no " : "there is neither ")
+                        + sockets.stream().map(Path::toString).collect(Collectors.joining(" nor "))
                         + ": start Docker, or \"systemctl enable --now podman.socket\""))
                 .toRealPath(); // the package podman-docker links the one to the other
         var api = new TaskEngine(new EngineClient(socket));

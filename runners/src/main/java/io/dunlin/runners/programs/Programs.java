@@ -61,6 +61,11 @@ public record Programs(Path directory) implements TaskRunner {
         return TaskSpec.PROGRAM;
     }
 
+    @Override
+    public Optional<String> waitsFor() {
+        return obstacle();
+    }
+
     private TaskFiles files(String task) {
         return new TaskFiles(directory.resolve(task));
     }

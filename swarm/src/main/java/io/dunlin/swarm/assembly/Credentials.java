@@ -12,7 +12,7 @@ import java.util.List;
 public final class Credentials {
     private final Membership membership;
 
-    public Credentials(Membership membership) {
+    Credentials(Membership membership) {
         this.membership = membership;
     }
 

@@ -1,4 +1,4 @@
-package io.dunlin.daemon.swarm;
+package io.dunlin.swarm.assembly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

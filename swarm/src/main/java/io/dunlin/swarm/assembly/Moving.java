@@ -1,4 +1,4 @@
-package io.dunlin.daemon.swarm;
+package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.manager.Host;

@@ -1,4 +1,4 @@
-package io.dunlin.daemon.docker;
+package io.dunlin.runners.containers;
 
 import io.dunlin.docker.Participation;
 import io.dunlin.node.NetworkSpec;

@@ -1,4 +1,4 @@
-package io.dunlin.swarm;
+package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.Host;
 import java.security.SecureRandom;
@@ -6,13 +6,13 @@ import java.time.Clock;
 import java.util.function.Supplier;
 
 /** The clock and the randomness of the machine that the program runs on: they come from here, and all else is given them. */
-final class ThisHost {
+public final class ThisHost {
     private static final Supplier<Clock> CLOCK = Clock::systemUTC;
     private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
 
     private ThisHost() {}
 
-    static Host get() {
+    public static Host get() {
         return Host.of(CLOCK.get(), ENTROPY.get());
     }
 }

@@ -1,0 +1,134 @@
+package io.dunlin.daemon.swarm;
+
+import io.dunlin.daemon.api.Route;
+
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
+import io.dunlin.runners.TaskRunners;
+import io.dunlin.runners.containers.ContainerTasks;
+import io.dunlin.runners.programs.Programs;
+import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.assembly.SwarmAgent;
+import io.dunlin.swarm.assembly.SwarmMembership;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the daemon's node in a swarm. Gossip, networks and addresses come from the managers, and the corresponding settings of the configuration file are
+ * ignored. Thread-safe.
+ */
+final class SwarmMode implements ClusterMode {
+    private final SwarmMembership membership;
+    private final Path directory;
+    private volatile SwarmPlace place;
+
+    /** The agent of the most recently started node. */
+    private volatile @Nullable SwarmAgent agent;
+
+    SwarmMode(SwarmMembership membership, SwarmPlace place, Path directory) {
+        this.membership = membership;
+        this.place = place;
+        this.directory = directory;
+    }
+
+    SwarmMembership membership() {
+        return membership;
+    }
+
+    SwarmPlace place() {
+        return place;
+    }
+
+    /** Stores the host's new addresses, which take effect when the node restarts. */
+    void moveTo(SwarmPlace next) throws IOException {
+        next.write(directory);
+        place = next;
+    }
+
+    /** Stops the tasks on this host. They survive a restart of the node, but not the end of the daemon or of the membership. */
+    void stopTasks() throws IOException {
+        SwarmAgent running = agent;
+        if (running != null) {
+            running.stopTasks();
+        }
+    }
+
+    @Override
+    public OverlayNode start(NodePlan plan) throws IOException {
+        SwarmPlace here = place;
+        String advertise = here.advertiseNow();
+        return membership.startNode(
+                plan.node(), here.device() == null ? plan.options().advertise(advertise) : plan.options(), advertise);
+    }
+
+    @Override
+    public Optional<GossipConfig> gossip(NodePlan plan) {
+        try {
+            return Optional.of(membership.gossipConfig(plan.node(), place.advertiseNow()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Omits the networks that the swarm does not have yet. */
+    @Override
+    public NodePlan first(NodePlan plan) {
+        return plan.networks(plan.networks().stream()
+                .filter(each -> membership.hasNetwork(each.name()))
+                .toList());
+    }
+
+    @Override
+    public Care attend(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
+        List<DesiredNetwork> missing = plan.networks().stream()
+                .filter(each -> networks.wanted().network(each.name()).isEmpty())
+                .toList();
+        SwarmAgent started =
+                membership.startAgent(node, networks, new SwarmAgent.Settings(runners(plan, log), true, log));
+        agent = started;
+        return new Running(
+                started, new LateNetworks(missing, networks, started.networks(), membership::hasNetwork, log));
+    }
+
+    /** Returns the task runners. Docker's network driver is not among their duties here, because the daemon also serves it outside a swarm. */
+    private List<TaskRunner> runners(NodePlan plan, Consumer<String> log) {
+        var runners = new ArrayList<TaskRunner>();
+        Programs.obstacle()
+                .ifPresentOrElse(
+                        why -> log.accept("this host runs no programs as tasks of services: " + why),
+                        () -> runners.add(TaskRunners.programs(directory)));
+        plan.docker().map(ContainerTasks::new).ifPresent(runners::add);
+        return runners;
+    }
+
+    private record Running(SwarmAgent agent, LateNetworks lateNetworks) implements Care {
+        
+
+        @Override public List<Route> requests() { return List.of(); }
+
+@Override public Optional<SwarmControl> swarm() {
+            return Optional.of(new SwarmControl(agent.swarm(), agent::isManager));
+        }
+
+        @Override
+        public Participation participation() {
+            return agent.networks();
+        }
+
+        @Override
+        public void close() {
+            lateNetworks.close();
+            agent.close();
+        }
+    }
+}

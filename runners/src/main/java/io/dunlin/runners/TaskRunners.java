@@ -1,0 +1,48 @@
+package io.dunlin.runners;
+
+import io.dunlin.runners.containers.ContainerTasks;
+import io.dunlin.runners.programs.Programs;
+import io.dunlin.swarm.SwarmConfig;
+import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.TaskSpec;
+import java.nio.file.Path;
+
+/**
+ * Creates the task runners of {@code overlay-node} for an embedded swarm node:
+ *
+ * <pre>{@code
+ * SwarmConfig config = SwarmConfig.of(node, state)
+ *         .runs(TaskRunners.programs(state))
+ *         .runs(TaskRunners.containers(Path.of("/run/docker.sock")));
+ * }</pre>
+ *
+ * <p>Both runners need Linux and root. Each belongs to one node. Closing the node stops its tasks. If the JVM is killed, the tasks keep running, and the
+ * node adopts them when it resumes.
+ */
+public final class TaskRunners {
+    private TaskRunners() {}
+
+    /**
+     * Returns a runner for {@linkplain TaskSpec#program programs} of the host. Each task gets its own network namespace. The runner needs {@code ip},
+     * {@code setsid} and {@code dd}; if one of them is missing or the JVM does not run as root, the node logs the reason and is assigned no programs.
+     *
+     * @param directory the directory in whose subdirectory {@code tasks} the runner keeps each task's state and output. It may be the node's
+     *     {@linkplain SwarmConfig#directory state directory}. The runner deletes anything else in that subdirectory
+     */
+    public static TaskRunner programs(Path directory) {
+        return new Programs(directory.resolve("tasks"));
+    }
+
+    /**
+     * Returns a runner for {@linkplain TaskSpec#image images}, which it runs as containers of Docker or Podman. The node is assigned no images until the
+     * socket exists. With Docker, the node also serves the network driver {@code dunlin}, in {@code docker/plugins} next to the socket.
+     *
+     * <p>Only one node may use an engine: the runner removes every task container that is not assigned to its node.
+     *
+     * @param socket the engine's API socket, usually {@code /run/docker.sock} or {@code /run/podman/podman.sock}
+     * @throws IllegalArgumentException if the file name is neither {@code docker.sock} nor {@code podman.sock}, since it identifies the engine
+     */
+    public static TaskRunner containers(Path socket) {
+        return ContainerTasks.ofSocket(socket);
+    }
+}

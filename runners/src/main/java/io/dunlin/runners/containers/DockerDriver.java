@@ -1,0 +1,31 @@
+package io.dunlin.runners.containers;
+
+import io.dunlin.docker.DockerPlugin;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Starts Docker's network driver on a node whose networks a reconciler manages. */
+public final class DockerDriver {
+    private static final String STATE_FILE = "docker.json";
+
+    private DockerDriver() {}
+
+    /**
+     * Starts the driver. Docker need not be running yet.
+     *
+     * @param run Docker's runtime directory, which contains {@code docker.sock}
+     * @param directory the node's state directory
+     */
+    public static DockerPlugin start(
+            NetworkReconciler reconciler, Participation participation, Path run, Path directory, Consumer<String> log)
+            throws IOException {
+        Supplier<SecureRandom> entropy = SecureRandom::new;
+        return DockerPlugin.start(
+                new DockersNetworks(reconciler, participation), run, directory.resolve(STATE_FILE), entropy.get(), log);
+    }
+}

@@ -1,0 +1,99 @@
+package io.dunlin.swarm.assembly;
+
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.Problem;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.swarm.Swarm;
+import io.dunlin.swarm.TaskRunner;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** An overlay node, its reconciler and its agent, which an application starts and closes together. Thread-safe. */
+public final class EmbeddedNode implements Closeable {
+    private final OverlayNode node;
+    private final SwarmAgent.Settings settings;
+    private final NetworkReconciler reconciler;
+    private final SwarmAgent agent;
+
+    /** The resources to close, most recently started first. Guarded by {@code this}. */
+    private final Deque<Closeable> resources = new ArrayDeque<>();
+
+    /** Starts the agent of a node. */
+    public interface AgentFactory {
+        SwarmAgent start(OverlayNode node, NetworkReconciler reconciler, SwarmAgent.Settings settings);
+    }
+
+    /**
+     * Starts the agent, and takes ownership of the node and the membership.
+     *
+     * @param membership the node's connection to its swarm, which is closed last
+     */
+    public EmbeddedNode(Closeable membership, OverlayNode node, AgentFactory agents, SwarmAgent.Settings settings) {
+        var upkeep = new Upkeep();
+        this.node = node;
+        this.settings = settings;
+        this.reconciler = NetworkReconciler.shared(node, upkeep, settings.log());
+        this.agent = agents.start(node, reconciler, settings);
+        resources.push(membership);
+        resources.push(node::close);
+        resources.push(upkeep::close);
+        resources.push(agent::close);
+        if (settings.publishesPorts()) {
+            node.health()
+                    .include(() -> upkeep.waiting().stream()
+                            .map(each -> new Problem(Problem.WAITING, each.what(), each.why()))
+                            .toList());
+        }
+    }
+
+    /** Starts the {@linkplain NodeExtension components} that the task runners need. */
+    public synchronized void startExtensions(Path directory) throws IOException {
+        for (TaskRunner runner : settings.runners()) {
+            if (runner instanceof NodeExtension extension) {
+                resources.push(extension.startOn(node, reconciler, agent.networks(), directory, settings.log()));
+            }
+        }
+    }
+
+    public OverlayNode node() {
+        return node;
+    }
+
+    public Swarm swarm() {
+        return agent.swarm();
+    }
+
+    /** Returns a network for the application, and joins it if necessary. The network stays open until the application closes it. */
+    public OverlayNetwork network(String name) {
+        return reconciler.claim(name);
+    }
+
+    /** Stops the tasks and closes everything, even if a step fails. Idempotent. */
+    @Override
+    public synchronized void close() throws IOException {
+        if (resources.isEmpty()) {
+            return;
+        }
+        try {
+            agent.stopTasks();
+        } catch (InterruptedIOException e) {
+            settings.log().accept(String.valueOf(e.getMessage()));
+        } finally {
+            closeResources();
+        }
+    }
+
+    private void closeResources() throws IOException {
+        if (!resources.isEmpty()) {
+            try (Closeable _ = this::closeResources) {
+                resources.pop().close();
+            }
+        }
+    }
+}

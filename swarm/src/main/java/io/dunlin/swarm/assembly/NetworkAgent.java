@@ -1,0 +1,118 @@
+package io.dunlin.swarm.assembly;
+
+import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.reconcile.DesiredState;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.OfferedService;
+import io.dunlin.node.reconcile.Participation;
+import io.dunlin.node.reconcile.RejectedStateException;
+import io.dunlin.swarm.overlay.SwarmServices;
+import io.dunlin.swarm.tasks.TaskNetworks;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Feeds the swarm's services and published ports into a node's reconciler. The node is in a swarm network while it has an endpoint, a task or a published
+ * port there. Thread-safe.
+ */
+public final class NetworkAgent implements Participation, TaskNetworks, AutoCloseable {
+    private static final String HOLDER = "tasks";
+
+    private final NetworkReconciler reconciler;
+    private final boolean publishesPorts;
+    private final AcceptedServices accepted;
+    private final SwarmServices services;
+
+    /** The number of local tasks in each network. Guarded by {@code this}. */
+    private final Map<String, Integer> taskCounts = new HashMap<>();
+
+    /**
+     * Starts applying the swarm's services.
+     *
+     * @param publishesPorts whether to open the services' published ports on this host
+     */
+    public NetworkAgent(SwarmPart part, NetworkReconciler reconciler, boolean publishesPorts, Consumer<String> log) {
+        this.reconciler = reconciler;
+        this.publishesPorts = publishesPorts;
+        this.accepted = new AcceptedServices(all -> {
+            var _ = reconciler.change(state -> state.ofSwarm(all));
+        });
+        this.services = new SwarmServices(part, all -> accepted.offer(applicable(all)), log);
+    }
+
+    /** Removes the published ports unless this node opens them. */
+    private Map<String, List<OfferedService>> applicable(Map<String, List<OfferedService>> all) {
+        if (publishesPorts) {
+            return all;
+        }
+        var withoutPorts = new HashMap<>(all);
+        withoutPorts.replaceAll((_, offered) -> offered.stream()
+                .map(each -> new OfferedService(each.spec(), List.of()))
+                .toList());
+        return withoutPorts;
+    }
+
+    /** Returns the swarm's current services by network name, including those that this node has rejected. */
+    public Map<String, List<OfferedService>> services() {
+        return services.now();
+    }
+
+    /** Returns the state with the swarm's current services, so that a newly added network need not wait for the next update. */
+    public DesiredState withServices(DesiredState state) {
+        return state.ofSwarm(accepted.withoutRefused(applicable(services())));
+    }
+
+    /** Returns one line for each current reason why this node does not offer a service. */
+    public List<String> troubles() {
+        return services.troubles();
+    }
+
+    @Override
+    public DesiredState joined(DesiredState state, String network) {
+        return withServices(state.network(network).isPresent() ? state : state.create(NetworkSpec.named(network)));
+    }
+
+    @Override
+    public DesiredState left(DesiredState state, String network) {
+        return state.release(network);
+    }
+
+    @Override
+    public synchronized OverlayNetwork join(String network) throws IOException {
+        reconciler.hold(network, HOLDER);
+        OverlayNetwork joined = find(network);
+        taskCounts.merge(network, 1, Integer::sum);
+        return joined;
+    }
+
+    @Override
+    public synchronized OverlayNetwork find(String network) throws IOException {
+        if (reconciler.find(network).isEmpty()) {
+            try {
+                var _ = reconciler.change(state -> joined(state, network));
+            } catch (RejectedStateException e) {
+                throw new IOException(DesiredState.toCommand(e).getMessage(), e);
+            }
+        }
+        return reconciler.find(network).orElseThrow(() -> new IOException("this node is leaving network " + network));
+    }
+
+    @Override
+    public synchronized void leave(String network) {
+        if (taskCounts.merge(network, -1, Integer::sum) == 0) {
+            taskCounts.remove(network);
+            reconciler.letGo(network, HOLDER);
+            var _ = reconciler.change(state -> left(state, network));
+        }
+    }
+
+    @Override
+    public void close() {
+        services.close();
+    }
+}

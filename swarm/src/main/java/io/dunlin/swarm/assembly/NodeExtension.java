@@ -1,0 +1,26 @@
+package io.dunlin.swarm.assembly;
+
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Participation;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/** Implemented by a {@link io.dunlin.swarm.TaskRunner} that needs a component on the embedded node, such as Docker's network driver. */
+public interface NodeExtension {
+    /**
+     * Starts the component. The node closes it after its tasks have stopped.
+     *
+     * @param participation adds and removes the swarm's networks in the desired state
+     * @param directory the node's state directory
+     */
+    Closeable startOn(
+            OverlayNode node,
+            NetworkReconciler reconciler,
+            Participation participation,
+            Path directory,
+            Consumer<String> log)
+            throws IOException;
+}

@@ -1,0 +1,105 @@
+package io.dunlin.swarm.assembly;
+
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.Swarm;
+import io.dunlin.swarm.TaskRunner;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.health.SwarmProblems;
+import io.dunlin.swarm.manage.ManagedSwarm;
+import io.dunlin.swarm.manage.TaskRules;
+import io.dunlin.swarm.overlay.TaskSettings;
+import io.dunlin.swarm.overlay.Troubles;
+import io.dunlin.swarm.tasks.HostRoom;
+import io.dunlin.swarm.tasks.Orchestrator;
+import io.dunlin.swarm.tasks.TaskAgent;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Keeps one running overlay node in the state that its swarm wants, and adds every failure to the node's health report. Thread-safe. The agent has three
+ * parts:
+ *
+ * <ul>
+ *   <li>{@link NetworkAgent} applies services and published ports.
+ *   <li>{@link TaskAgent} runs the tasks that are assigned to this node.
+ *   <li>{@link Orchestrator} schedules the tasks of the whole swarm while this node is the leader.
+ * </ul>
+ */
+public final class SwarmAgent implements AutoCloseable {
+    private final SwarmPart part;
+    private final Swarm swarm;
+    private final NetworkAgent networks;
+    private final TaskAgent tasks;
+    private final Orchestrator orchestrator;
+
+    /**
+     * Selects the work that the node takes on.
+     *
+     * @param runners one runner for each kind of task that the node runs
+     * @param publishesPorts whether to open the swarm's published ports on this host
+     * @param log receives log lines, on any thread
+     */
+    public record Settings(List<TaskRunner> runners, boolean publishesPorts, Consumer<String> log) {
+        public Settings {
+            runners = List.copyOf(runners);
+        }
+    }
+
+    /** Starts the agent. */
+    public SwarmAgent(SwarmPart part, Host host, OverlayNode node, NetworkReconciler reconciler, Settings settings) {
+        this.part = part;
+        this.swarm = new ManagedSwarm(part, host, node);
+        this.networks = new NetworkAgent(part, reconciler, settings.publishesPorts(), settings.log());
+        this.tasks = new TaskAgent(part, host, settings.runners(), HostRoom.get(), networks, settings.log());
+        this.orchestrator = new Orchestrator(part, host, node, settings.log());
+        node.health().include(new SwarmProblems(part, host, node));
+        node.health().include(() -> Troubles.asProblems(networks.troubles()));
+        node.health().include(() -> Troubles.asProblems(tasks.troubles()));
+        node.health().include(() -> Troubles.asProblems(orchestrator.troubles()));
+    }
+
+    /** Throws what {@link Swarm#updateTasks} would throw for an invalid update, without changing anything. */
+    public static void checkUpdate(TaskSpec oldSpec, Replicas oldReplicas, TaskSpec newSpec, Replicas newReplicas) {
+        TaskRules.check(TaskSettings.of(oldSpec, oldReplicas), TaskSettings.of(newSpec, newReplicas));
+    }
+
+    public Swarm swarm() {
+        return swarm;
+    }
+
+    public NetworkAgent networks() {
+        return networks;
+    }
+
+    /** Returns whether this node is currently a manager. */
+    public boolean isManager() {
+        return part.manager().isPresent();
+    }
+
+    /**
+     * Drains and stops this node's tasks, and accepts no new ones. The overlay node must still be running.
+     *
+     * @throws InterruptedIOException if the thread is interrupted before all tasks have stopped
+     */
+    public void stopTasks() throws InterruptedIOException {
+        try {
+            tasks.end();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while stopping this node's tasks: some may still be running");
+        }
+    }
+
+    /** Stops the agent. Tasks that have not been {@linkplain #stopTasks stopped} keep running, and the next agent adopts them. */
+    @Override
+    public void close() {
+        orchestrator.close();
+        tasks.close();
+        networks.close();
+    }
+}

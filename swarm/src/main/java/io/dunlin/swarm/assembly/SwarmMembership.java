@@ -1,0 +1,289 @@
+package io.dunlin.swarm.assembly;
+
+import io.dunlin.cluster.identity.JoinToken;
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.Membership;
+import io.dunlin.cluster.manager.Memberships;
+import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeView;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.swarm.manage.Ingress;
+import io.dunlin.swarm.overlay.SwarmGossip;
+import io.dunlin.swarm.overlay.SwarmManagers;
+import io.dunlin.swarm.overlay.SwarmSettings;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's membership in a swarm: its identity, its connection to the managers and, on a manager, the Raft log. The membership outlives the overlay node,
+ * which can be restarted on another address. Thread-safe.
+ *
+ * <p>The embedded {@link io.dunlin.swarm.SwarmNode} and the daemon assemble a swarm node in the same steps:
+ *
+ * <ol>
+ *   <li>{@link #init}, {@link #join}, {@link #resume}, {@link #forceNewCluster} or {@link #restore} opens the membership.
+ *   <li>{@link #activate} waits for the first assignments from the managers, which include the gossip key.
+ *   <li>{@link #startNode} starts an overlay node whose networks and addresses come from the managers.
+ *   <li>{@link #startAgent} starts the {@link SwarmAgent}, which applies the swarm's services, published ports and tasks to that node.
+ * </ol>
+ *
+ * <p>Steps 3 and 4 are repeated for each restart of the overlay node.
+ */
+public final class SwarmMembership implements Closeable {
+    /** The maximum time to wait for the managers to commit a change or to send assignments. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    private final Settings settings;
+    private final Host host;
+    private final Membership membership;
+
+    /** Null until {@link #activate} has succeeded. */
+    private volatile @Nullable Active active;
+
+    private record Active(SwarmGossip gossip, SwarmTrouble monitor) {}
+
+    /**
+     * Describes the member.
+     *
+     * @param name the configured name of the node
+     * @param directory the directory for the membership's files
+     * @param listen the address to listen on while the node is a manager
+     * @param advertise the IP address at which other nodes reach this host
+     * @param log receives log lines, on any thread
+     */
+    public record Settings(String name, Path directory, HostPort listen, String advertise, Consumer<String> log) {}
+
+    /** Thrown if no manager of the node's swarm answers, as opposed to one that answers with a refusal. */
+    public static final class UnreachableException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        UnreachableException(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    private interface Opener {
+        Membership open(Membership.Setup setup, String advertise) throws IOException;
+    }
+
+    private SwarmMembership(Settings settings, Opener opener) throws IOException {
+        this.settings = settings;
+        this.host = ThisHost.get();
+        var listen = new InetSocketAddress(
+                settings.listen().host(), settings.listen().port());
+        this.membership = opener.open(
+                new Membership.Setup(settings.name(), settings.directory(), listen, host, TIMEOUT),
+                settings.advertise());
+    }
+
+    /** Returns whether the directory holds a membership that can be resumed. */
+    public static boolean exists(Path directory) throws IOException {
+        return Files.exists(directory) && Memberships.isThere(directory);
+    }
+
+    /** Creates a swarm with this node as its only manager. The caller then calls {@link #createIngressNetwork}. */
+    public static SwarmMembership init(Settings settings, IpamConfig pools, int dataPathPort) throws IOException {
+        return new SwarmMembership(
+                settings, (setup, advertise) -> Memberships.found(setup, advertise, pools, dataPathPort));
+    }
+
+    /** Throws {@link IllegalArgumentException} if the text is not a join token. */
+    public static void checkToken(String token) {
+        var _ = JoinToken.parse(token);
+    }
+
+    /** Joins a swarm through the first of the managers that answers. */
+    public static SwarmMembership join(Settings settings, String token, List<InetSocketAddress> managers)
+            throws IOException {
+        JoinToken parsed = JoinToken.parse(token);
+        return new SwarmMembership(
+                settings, (setup, advertise) -> Memberships.join(setup, advertise, parsed, managers));
+    }
+
+    /** Resumes the membership that is stored in the directory. */
+    public static SwarmMembership resume(Settings settings) throws IOException {
+        return new SwarmMembership(settings, Memberships::resume);
+    }
+
+    /** Resumes the stored membership as the only manager, after the swarm has lost its quorum for good. */
+    public static SwarmMembership forceNewCluster(Settings settings) throws IOException {
+        return new SwarmMembership(settings, Memberships::resumeAlone);
+    }
+
+    /** Recreates a swarm from a backup, with this node as its only manager. */
+    public static SwarmMembership restore(Settings settings, SwarmBackup backup) throws IOException {
+        return new SwarmMembership(
+                settings, (setup, advertise) -> Memberships.restore(setup, advertise, backup.content()));
+    }
+
+    /**
+     * Registers the networks and endpoint addresses of a node that ran outside the swarm, so that its workloads keep them. Refusals are logged.
+     */
+    public void importNetworks(OverlayNode node) throws IOException {
+        new Moving(membership, host, settings.log()).bring(node);
+    }
+
+    /** Creates the ingress network of a new swarm. Call it after {@link #importNetworks}, so that it does not take an imported network's subnet or VNI. */
+    public void createIngressNetwork() throws IOException {
+        Ingress.make(membership.requireManager(), host);
+    }
+
+    /** Waits without a timeout for the managers to send the assignments again, if the stored copy has been lost. */
+    public void awaitLostAssignments() throws IOException {
+        if (membership.news().isEmpty()) {
+            settings.log()
+                    .accept("node " + settings.name()
+                            + " waits for the managers of its swarm, of whom it has not heard yet: "
+                            + settings.directory().resolve("node/news")
+                            + " is missing or damaged, and they send it again");
+        }
+        while (membership.news().isEmpty()) {
+            host.pause(POLL_INTERVAL);
+        }
+    }
+
+    /**
+     * Waits for the first assignments, and starts tracking the gossip keys and the connection to the managers. Call it once.
+     *
+     * @throws IOException if no assignments are stored and none arrive within the timeout
+     */
+    public void activate() throws IOException {
+        var _ = membership.await(_ -> true, TIMEOUT);
+        active = new Active(SwarmGossip.of(membership), new SwarmTrouble(membership, host, settings.log()));
+    }
+
+    /** Returns the gossip configuration of an overlay node with the given data-path and advertised addresses. */
+    public GossipConfig gossipConfig(NodeConfig node, String advertise) throws IOException {
+        return Objects.requireNonNull(active, "the membership has not been activated")
+                .gossip()
+                .config(String.valueOf(node.dataPath()), advertise);
+    }
+
+    /**
+     * Starts an overlay node in the swarm. Its workloads cannot reach the manager's port.
+     *
+     * @param config the node's configuration; its name and gossip settings are replaced by those of the swarm
+     * @param advertise the IP address at which other nodes reach this host now; the managers are told if it has changed
+     */
+    public OverlayNode startNode(NodeConfig config, NodeOptions options, String advertise) throws IOException {
+        membership.moved(advertise);
+        NodeConfig complete = SwarmSettings.complete(config, membership, gossipConfig(config, advertise));
+        if (complete.keys().ringFile() == null) {
+            complete = complete.keys(
+                    complete.keys().ringFile(SwarmSettings.usableRing(settings.directory(), settings.log())));
+        }
+        return OverlayNode.start(
+                complete,
+                options.gateway(options.gateway().closePort(settings.listen().port())),
+                new SwarmManagers(membership, host));
+    }
+
+    /** Starts the agent for a node that {@link #startNode} has returned. Close the agent before the node. */
+    public SwarmAgent startAgent(OverlayNode node, NetworkReconciler reconciler, SwarmAgent.Settings agent) {
+        return new SwarmAgent(membership, host, node, reconciler, agent);
+    }
+
+    /** Returns the node's standing in the swarm. */
+    public MemberStatus status() {
+        NodeView view = view();
+        List<HostPort> managers = membership.managers().stream()
+                .map(at -> new HostPort(at.getHostString(), at.getPort()))
+                .toList();
+        return new MemberStatus(
+                view.swarm(), membership.node(), view.name(), view.seat() > 0, managers, membership.trouble());
+    }
+
+    /** Returns the UDP port that the swarm's nodes use for the data path. */
+    public int dataPathPort() {
+        return view().dataPathPort();
+    }
+
+    /** Returns whether the swarm is known to have the network. Returns false if only the managers could tell and they do not answer. */
+    public boolean hasNetwork(String name) {
+        try {
+            return view().networks().stream().map(NetworkEntry::name).anyMatch(name::equalsIgnoreCase)
+                    || !membership.network(name).id().isEmpty();
+        } catch (IOException _) {
+            return false; // The network does not exist, or the managers are unreachable, which the node's health
+                          // reports.
+        }
+    }
+
+    private NodeView view() {
+        return membership.news().orElseThrow().view();
+    }
+
+    /** Returns the swarm's join tokens and certificate authority. */
+    public Credentials credentials() {
+        return new Credentials(membership);
+    }
+
+    /** Takes a backup of the swarm's state. Fails on a worker. */
+    public SwarmBackup backup() throws IOException {
+        return new SwarmBackup(membership.requireManager().backup());
+    }
+
+    /**
+     * Looks for the managers of this swarm at new addresses. The node keeps its identity, role and labels.
+     *
+     * @return whether the addresses of the managers have changed
+     * @throws UnreachableException if no manager of this swarm answers there
+     * @throws IOException if a manager refuses this node
+     */
+    public boolean findManagers(List<InetSocketAddress> addresses) throws IOException {
+        List<InetSocketAddress> before = membership.managers();
+        try {
+            membership.findManagers(addresses);
+        } catch (IOException e) {
+            throw e instanceof Refused ? e : new UnreachableException(e);
+        }
+        return !before.equals(membership.managers());
+    }
+
+    /** Throws if {@link #forceNewCluster} would fail because this node has no usable Raft log. */
+    public void requireRaftLog() throws IOException {
+        membership.requireManagerLog();
+    }
+
+    /**
+     * Leaves the swarm and deletes the node's identity. The caller then stops the tasks, and calls {@link #close} and {@link #deleteKeyRing}.
+     *
+     * @param isForced whether to leave even as a manager, or if no manager can be told
+     */
+    public void leave(boolean isForced) throws IOException {
+        membership.leave(isForced);
+    }
+
+    /** Deletes the stored data-path keys of a swarm that the node has left. */
+    public void deleteKeyRing() throws IOException {
+        Files.deleteIfExists(SwarmSettings.ring(settings.directory()));
+    }
+
+    /** Disconnects from the swarm, which keeps the node's place. Idempotent. */
+    @Override
+    public void close() throws IOException {
+        Active running = active;
+        if (running != null) {
+            running.monitor().close();
+            running.gossip().close();
+        }
+        membership.close();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.swarm.assembly;
+
+import org.jspecify.annotations.NullMarked;
