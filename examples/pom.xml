@@ -26,6 +26,14 @@
       <artifactId>gossip</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>swarm</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>runners</artifactId>
+    </dependency>
+    <dependency>
       <!-- not needed by the examples: overlay-node.xml puts them into its jar -->
       <groupId>io.dunlin</groupId>
       <artifactId>cli</artifactId>

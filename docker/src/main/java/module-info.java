@@ -1,8 +1,11 @@
 /** Docker's network driver on an overlay node: {@link io.dunlin.docker.DockerPlugin} is where to begin. */
+@SuppressWarnings("module") // the qualified exports name modules that are compiled later
 module io.dunlin.docker {
     requires com.fasterxml.jackson.databind;
     requires transitive io.dunlin.node;
     requires static transitive org.jspecify;
 
     exports io.dunlin.docker;
+    exports io.dunlin.docker.engine to
+            io.dunlin.runners;
 }

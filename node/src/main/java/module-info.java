@@ -1,5 +1,5 @@
 /** An overlay node to embed in a program: {@link io.dunlin.node.OverlayNode} is where to begin. */
-@SuppressWarnings("module") // io.dunlin.swarm and io.dunlin.docker, which are built later
+@SuppressWarnings("module") // the qualified exports name modules that are compiled later
 module io.dunlin.node {
     requires transitive io.dunlin.gossip;
     requires transitive io.dunlin.ipam;
@@ -19,13 +19,21 @@ module io.dunlin.node {
     exports io.dunlin.node.addresses to
             io.dunlin.swarm;
     exports io.dunlin.node.local to
+            io.dunlin.daemon,
             io.dunlin.docker;
     exports io.dunlin.node.managers to
             io.dunlin.swarm;
     exports io.dunlin.node.platform to
             io.dunlin.swarm;
     exports io.dunlin.node.reconcile to
+            io.dunlin.daemon,
+            io.dunlin.runners,
             io.dunlin.swarm;
     exports io.dunlin.node.upkeep to
+            io.dunlin.daemon,
             io.dunlin.swarm;
+    exports io.dunlin.node.background to
+            io.dunlin.daemon;
+    exports io.dunlin.node.records to
+            io.dunlin.daemon;
 }

@@ -1,4 +1,5 @@
 /** Nodes of a swarm to embed in a program: {@link io.dunlin.swarm.SwarmNode} is where to begin. */
+@SuppressWarnings("module") // the qualified exports name modules that are compiled later
 module io.dunlin.swarm {
     requires com.fasterxml.jackson.databind;
     requires io.dunlin.cluster;
@@ -6,6 +7,12 @@ module io.dunlin.swarm {
     requires static transitive org.jspecify;
 
     exports io.dunlin.swarm;
+    exports io.dunlin.swarm.assembly to
+            io.dunlin.daemon,
+            io.dunlin.runners;
+    exports io.dunlin.swarm.overlay to
+            io.dunlin.daemon,
+            io.dunlin.runners;
 
     opens io.dunlin.swarm.overlay to
             com.fasterxml.jackson.databind;

@@ -85,11 +85,8 @@ class ArchitectureTest {
             "ServedPort");
 
     /** The classes of {@code io.dunlin.swarm} that assemble its subpackages. */
-    private static final Set<String> ASSEMBLY_IN_SWARM = Set.of(
-            "io.dunlin.swarm.MemorySwarm",
-            "io.dunlin.swarm.OverlayPart",
-            "io.dunlin.swarm.SwarmNode",
-            "io.dunlin.swarm.assembly.ThisHost");
+    private static final Set<String> ASSEMBLY_IN_SWARM =
+            Set.of("io.dunlin.swarm.MemorySwarm", "io.dunlin.swarm.SwarmConfig", "io.dunlin.swarm.SwarmNode");
 
     private static final DescribedPredicate<JavaClass> JDK_AND_ANNOTATIONS =
             resideInAnyPackage("java..", "javax..", "jdk..", "org.jspecify..").as("the JDK and JSpecify");

@@ -1,7 +1,6 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.api.Route;
-
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
@@ -112,11 +111,14 @@ final class SwarmMode implements ClusterMode {
     }
 
     private record Running(SwarmAgent agent, LateNetworks lateNetworks) implements Care {
-        
 
-        @Override public List<Route> requests() { return List.of(); }
+        @Override
+        public List<Route> requests() {
+            return List.of();
+        }
 
-@Override public Optional<SwarmControl> swarm() {
+        @Override
+        public Optional<SwarmControl> swarm() {
             return Optional.of(new SwarmControl(agent.swarm(), agent::isManager));
         }
 

@@ -222,7 +222,7 @@ public final class SwarmMembership implements Closeable {
                     || !membership.network(name).id().isEmpty();
         } catch (IOException _) {
             return false; // The network does not exist, or the managers are unreachable, which the node's health
-                          // reports.
+            // reports.
         }
     }
 
