@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 /**
  * The time limit of one blocking call, which may wait many times. Every wait can return early, so callers check their condition in a loop. Not thread-safe.
  *
- * <p>Time spent waiting counts even if the injected clock stands still, so a call is bounded under a test's clock as well.
+ * <p>Time spent waiting counts even if the injected clock is frozen, so a call is bounded under a test's clock as well.
  */
 final class Deadline {
     static final long UNLIMITED = Long.MAX_VALUE;
