@@ -160,7 +160,7 @@ public final class NamespaceResolvConf {
     }
 
     /**
-     * Hides the files left by killed nodes from new programs. Running programs still see them, and will see whatever is
+     * Hides the files left by killed nodes from new programs. Running programs still see them, and will see the contents
      * next {@linkplain #write written} for their namespace. {@link #removeAbandoned} removes the files that were not
      * reused.
      *
