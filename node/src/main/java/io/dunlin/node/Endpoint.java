@@ -64,6 +64,7 @@ public final class Endpoint implements AutoCloseable {
         }
     }
 
+    /** Returns the specification, including the allocated addresses. */
     public EndpointSpec spec() {
         return spec;
     }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * class is not a record, so that options can be added compatibly.
  */
 public final class EndpointOptions {
+    /** The defaults: no gateway, no reservation, no DNS interception, and a device that the node configures. */
     public static final EndpointOptions DEFAULT = new EndpointOptions(Gateway.NONE, null, null, false);
 
     private final Gateway gateway;
@@ -100,6 +101,7 @@ public final class EndpointOptions {
         return Optional.ofNullable(reservation);
     }
 
+    /** Returns whether the workload's DNS queries to any server are intercepted. */
     public boolean isAnsweredAnywhere() {
         return isAnsweredAnywhere;
     }

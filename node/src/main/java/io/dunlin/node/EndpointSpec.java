@@ -56,6 +56,11 @@ public record EndpointSpec(
         record InMemory() implements Place {}
     }
 
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
     public EndpointSpec {
         LegalName.check("endpoint", name);
         addresses = List.copyOf(addresses);
@@ -79,6 +84,7 @@ public record EndpointSpec(
         }
     }
 
+    /** Returns a specification for a TUN device in the node's own namespace, with allocated addresses. */
     public static EndpointSpec named(String name) {
         return new EndpointSpec(name, List.of(), DEFAULT_DEVICE, new Place.OwnNamespace(), List.of(), null, 1);
     }
@@ -94,6 +100,7 @@ public record EndpointSpec(
         return new EndpointSpec(name, granted, device, place, routes, service, weight);
     }
 
+    /** Sets the name of the interface in the workload's namespace. */
     public EndpointSpec device(String device) {
         return new EndpointSpec(name, addresses, device, place, routes, service, weight);
     }

@@ -26,7 +26,9 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
      */
     public static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(5);
 
+    /** The default time to wait for a response. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
+    /** The default number of consecutive failures that make a backend unhealthy. */
     public static final int DEFAULT_RETRIES = 3;
 
     private static final Pattern TEXT = Pattern.compile("(tcp|udp):(\\d{1,5})");
@@ -46,6 +48,11 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
         UDP_ECHO
     }
 
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
     public HealthCheck {
         if (port < 1 || port > MAX_PORT) {
             throw new IllegalArgumentException("invalid health check port " + port + ": expected 1 to " + MAX_PORT);
@@ -71,10 +78,12 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
         }
     }
 
+    /** Returns a TCP connect check with the default interval, timeout and retries. */
     public static HealthCheck tcp(int port) {
         return new HealthCheck(Kind.TCP_CONNECT, port, DEFAULT_INTERVAL, DEFAULT_TIMEOUT, DEFAULT_RETRIES);
     }
 
+    /** Returns a UDP echo check with the default interval, timeout and retries. */
     public static HealthCheck udp(int port) {
         return new HealthCheck(Kind.UDP_ECHO, port, DEFAULT_INTERVAL, DEFAULT_TIMEOUT, DEFAULT_RETRIES);
     }
@@ -113,10 +122,12 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
         return new HealthCheck(kind, port, interval, timeout.compareTo(interval) > 0 ? interval : timeout, retries);
     }
 
+    /** Sets how long to wait for a response, which must not exceed the interval. */
     public HealthCheck timeout(Duration timeout) {
         return new HealthCheck(kind, port, interval, timeout, retries);
     }
 
+    /** Sets the number of consecutive failures that make a backend unhealthy. */
     public HealthCheck retries(int retries) {
         return new HealthCheck(kind, port, interval, timeout, retries);
     }

@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
  *     the grace period
  */
 public record KeysConfig(RotationConfig rotation, @Nullable Path ringFile) {
+    /** The default rotation settings, with the key ring kept only in memory. */
     public static final KeysConfig DEFAULT = new KeysConfig(RotationConfig.DEFAULT, null);
 
+    /** Sets the key rotation interval. */
     public KeysConfig every(Duration interval) {
         return new KeysConfig(rotation.every(interval), ringFile);
     }
 
+    /** Sets the file that stores the key ring across restarts. */
     public KeysConfig ringFile(Path file) {
         return new KeysConfig(rotation, file);
     }

@@ -24,14 +24,21 @@ public record NamesConfig(
     public static final NamesConfig DEFAULT =
             new NamesConfig(null, ZoneSpec.DEFAULT_TTL_SECONDS, NamespaceResolvConf.ROOT);
 
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
     public NamesConfig {
         var _ = ZoneSpec.named("any").ttlSeconds(ttlSeconds); // validates the TTL
     }
 
+    /** Sets the servers that resolve external names, instead of those of the host. */
     public NamesConfig upstream(UpstreamConfig servers) {
         return new NamesConfig(servers, ttlSeconds, namespaceFiles);
     }
 
+    /** Sets the TTL of the records for a network's own names. */
     public NamesConfig ttlSeconds(int seconds) {
         return new NamesConfig(upstream, seconds, namespaceFiles);
     }

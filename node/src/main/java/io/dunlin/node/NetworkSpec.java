@@ -36,6 +36,11 @@ public record NetworkSpec(
      */
     static final int LEAST_HOST_BITS = 2;
 
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
     public NetworkSpec {
         LegalName.check("network", name);
         subnets = List.copyOf(subnets);
@@ -63,10 +68,12 @@ public record NetworkSpec(
         }
     }
 
+    /** Returns a specification for an unencrypted network whose VNI, subnets and MTU are chosen automatically. */
     public static NetworkSpec named(String name) {
         return new NetworkSpec(name, null, List.of(), false, false, 0);
     }
 
+    /** Sets the VXLAN network identifier. */
     public NetworkSpec vni(int vni) {
         return new NetworkSpec(name, new Vni(vni), subnets, isEncrypted, isInternal, mtu);
     }
@@ -91,6 +98,7 @@ public record NetworkSpec(
         return new NetworkSpec(name, vni, subnets, isEncrypted, true, mtu);
     }
 
+    /** Sets the size of the largest inner IP packet; 0 derives it from the underlay MTU. */
     public NetworkSpec mtu(int bytes) {
         return new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, bytes);
     }

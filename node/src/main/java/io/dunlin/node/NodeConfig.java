@@ -114,6 +114,11 @@ public record NodeConfig(
         }
     }
 
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
     public NodeConfig {
         LegalName.check("node", name);
         if (port < 1 || port > 65_535) {
@@ -138,6 +143,7 @@ public record NodeConfig(
         }
     }
 
+    /** Returns the default configuration, which has no data-path address and no gossip. */
     public static NodeConfig named(String name) {
         return new NodeConfig(
                 name,
@@ -155,30 +161,37 @@ public record NodeConfig(
                 FlowTable.DEFAULT_MAX_FLOWS);
     }
 
+    /** Sets the node's IPv4 or IPv6 address on the underlay. */
     public NodeConfig dataPath(String address) {
         return with(parts -> parts.dataPath = IpAddress.parse(address));
     }
 
+    /** Sets the UDP port of the data path, which must be the same on all nodes. */
     public NodeConfig port(int port) {
         return with(parts -> parts.port = port);
     }
 
+    /** Sets the MTU of the underlay; 0 uses that of the interface with the data-path address. */
     public NodeConfig underlayMtu(int bytes) {
         return with(parts -> parts.underlayMtu = bytes);
     }
 
+    /** Sets the socket implementation of the data path. */
     public NodeConfig socket(SocketKind socket) {
         return with(parts -> parts.socket = socket);
     }
 
+    /** Sets the number of data-path threads; 0 chooses it based on the machine. */
     public NodeConfig workers(int count) {
         return with(parts -> parts.workers = count);
     }
 
+    /** Enables or disables segmentation and receive offloads (GSO and GRO). */
     public NodeConfig offloads(boolean wanted) {
         return with(parts -> parts.offloads = wanted);
     }
 
+    /** Sets the AES-GCM implementation for encrypted networks. */
     public NodeConfig aead(Engine engine) {
         return with(parts -> parts.aead = engine);
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * is not a record, because adding a record component would break programs that use record patterns.
  */
 public final class NodeOptions {
+    /** The defaults: no advertised address, the default gateway rules, and a drain timeout of 5 seconds. */
     public static final NodeOptions DEFAULT = new NodeOptions(null, GatewayRules.DEFAULT, Duration.ofSeconds(5), 0);
 
     private final @Nullable IpAddress advertise;
@@ -37,6 +38,7 @@ public final class NodeOptions {
         return new NodeOptions(advertise, rules, drainTimeout, bufferLimit);
     }
 
+    /** Returns the egress rules of the node's gateways. */
     public GatewayRules gateway() {
         return gateway;
     }
@@ -55,6 +57,7 @@ public final class NodeOptions {
         return new NodeOptions(advertise, gateway, timeout, bufferLimit);
     }
 
+    /** Returns how long closing waits for peers to acknowledge the data of closed sockets. */
     public Duration drainTimeout() {
         return drainTimeout;
     }

@@ -81,6 +81,7 @@ public final class OverlayNetwork implements AutoCloseable {
         return spec;
     }
 
+    /** Returns the VXLAN network identifier. */
     public Vni vni() {
         return vni;
     }

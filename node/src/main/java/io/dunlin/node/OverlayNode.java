@@ -206,10 +206,12 @@ public final class OverlayNode implements AutoCloseable {
         return closed || context.dataPaths().received() > BUSY_PACKETS;
     }
 
+    /** Returns the configuration that the node was started with. */
     public NodeConfig config() {
         return context.config();
     }
 
+    /** Returns the node's name. */
     public String name() {
         return context.name();
     }

@@ -22,6 +22,7 @@ public final class OverlayService implements AutoCloseable {
         this.record = record;
     }
 
+    /** Returns the service's name. */
     public String name() {
         return spec().name();
     }

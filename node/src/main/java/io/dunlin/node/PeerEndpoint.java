@@ -13,6 +13,7 @@ import java.util.List;
  *     may affect only gossip
  */
 public record PeerEndpoint(String name, String node, List<IpAddress> addresses, boolean isHeld) {
+    /** Creates a snapshot with a copy of the address list. */
     public PeerEndpoint {
         addresses = List.copyOf(addresses);
     }

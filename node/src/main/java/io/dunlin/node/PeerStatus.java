@@ -11,6 +11,7 @@ package io.dunlin.node;
 public record PeerStatus(String name, State state, PeerPath path, int endpoints) {
     /** The state of a node according to the gossip failure detector. */
     public enum State {
+        /** The node is considered alive. */
         ALIVE,
         /** The node has not responded for a while, and is being probed through other members. */
         SUSPECT,

@@ -35,6 +35,11 @@ public record PoolsConfig(IpamConfig ranges, @Nullable Path stateFile, Duration 
     public static final PoolsConfig DEFAULT =
             new PoolsConfig(IpamConfig.defaults(), null, Duration.ofSeconds(5), Duration.ofDays(30));
 
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
     public PoolsConfig {
         if (IpamState.of(ranges, UsageListener.NONE) instanceof Result.Refused<IpamState>(Refusal why)) {
             throw new IllegalArgumentException("address pools: " + why.message());
@@ -58,18 +63,22 @@ public record PoolsConfig(IpamConfig ranges, @Nullable Path stateFile, Duration 
         }
     }
 
+    /** Sets the address pools. */
     public PoolsConfig ranges(IpamConfig pools) {
         return new PoolsConfig(pools, stateFile, patience, reclaimAfter);
     }
 
+    /** Sets the file that stores this node's allocations across restarts. */
     public PoolsConfig stateFile(Path file) {
         return new PoolsConfig(ranges, file, patience, reclaimAfter);
     }
 
+    /** Sets the timeout of an allocation request, at most one hour. */
     public PoolsConfig patience(Duration time) {
         return new PoolsConfig(ranges, stateFile, time, reclaimAfter);
     }
 
+    /** Sets how long the addresses of a failed or stopped node remain allocated, at most 3,650 days. */
     public PoolsConfig reclaimAfter(Duration time) {
         return new PoolsConfig(ranges, stateFile, patience, time);
     }

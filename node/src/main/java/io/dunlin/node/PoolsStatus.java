@@ -10,6 +10,7 @@ import java.util.List;
  * @param networks the known networks, sorted by name
  */
 public record PoolsStatus(List<Usage> pools, List<Network> networks) {
+    /** Creates a snapshot with copies of the lists. */
     public PoolsStatus {
         pools = List.copyOf(pools);
         networks = List.copyOf(networks);
@@ -29,6 +30,7 @@ public record PoolsStatus(List<Usage> pools, List<Network> networks) {
             boolean isInternal,
             String owner,
             List<Usage> usage) {
+        /** Creates a snapshot with copies of the lists. */
         public Network {
             subnets = List.copyOf(subnets);
             usage = List.copyOf(usage);

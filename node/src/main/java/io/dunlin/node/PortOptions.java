@@ -30,6 +30,7 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
 
     /** A version of the PROXY protocol. */
     public enum Proxy {
+        /** No header is sent. */
         NONE,
         /** Version 1, a line of text. */
         V1,
@@ -37,6 +38,11 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
         V2
     }
 
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
     public PortOptions {
         balancers = List.copyOf(balancers);
         if (balancers.size() > MOST_BALANCERS) {

@@ -34,6 +34,11 @@ public record PublishedPort(
 
     private static final Set<Integer> OWN_UDP = Set.of(7946, NodeConfig.VXLAN_PORT);
 
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
     public PublishedPort {
         if (protocol != IpProtocol.TCP && protocol != IpProtocol.UDP && protocol != IpProtocol.SCTP) {
             throw new IllegalArgumentException("invalid protocol " + protocol + " for a published port: expected "

@@ -10,6 +10,7 @@ public final class RemoteEndpoint implements AutoCloseable {
         this.spec = spec;
     }
 
+    /** Returns the specification that the entry was created from. */
     public RemoteSpec spec() {
         return spec;
     }

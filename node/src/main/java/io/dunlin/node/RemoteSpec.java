@@ -21,6 +21,11 @@ public record RemoteSpec(
         List<IpAddress> addresses,
         @Nullable IpAddress vtep,
         @Nullable MacAddress mac) {
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
     public RemoteSpec {
         LegalName.check("endpoint", name);
         addresses = List.copyOf(addresses);
@@ -29,6 +34,7 @@ public record RemoteSpec(
         }
     }
 
+    /** Returns a specification that still needs an address and a VTEP. */
     public static RemoteSpec named(String name) {
         return new RemoteSpec(name, List.of(), null, null);
     }
@@ -40,10 +46,12 @@ public record RemoteSpec(
         return new RemoteSpec(name, all, vtep, mac);
     }
 
+    /** Sets the underlay address of the endpoint's VTEP. */
     public RemoteSpec vtep(String address) {
         return new RemoteSpec(name, addresses, IpAddress.parse(address), mac);
     }
 
+    /** Sets the MAC address, for an endpoint whose MAC is not derived from its IP address. */
     public RemoteSpec mac(String mac) {
         return new RemoteSpec(name, addresses, vtep, MacAddress.parse(mac));
     }

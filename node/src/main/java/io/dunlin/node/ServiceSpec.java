@@ -51,6 +51,11 @@ public record ServiceSpec(
             .thenComparingInt(ServicePort::port)
             .thenComparingInt(ServicePort::target);
 
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
     public ServiceSpec {
         LegalName.check("service", name);
         vips = vips.stream().sorted(IPV4_FIRST).toList();
@@ -117,14 +122,17 @@ public record ServiceSpec(
         return new ServiceSpec(name, mode, vips, all, strategy, prefersLocal, timeouts, health);
     }
 
+    /** Sets the load-balancing strategy. */
     public ServiceSpec strategy(Strategy strategy) {
         return new ServiceSpec(name, mode, vips, ports, strategy, prefersLocal, timeouts, health);
     }
 
+    /** Keeps new flows on the client's node if that node has a healthy backend. */
     public ServiceSpec preferLocal() {
         return new ServiceSpec(name, mode, vips, ports, strategy, true, timeouts, health);
     }
 
+    /** Sets the idle timeouts of the service's flows. */
     public ServiceSpec timeouts(FlowTimeouts timeouts) {
         return new ServiceSpec(name, mode, vips, ports, strategy, prefersLocal, timeouts, health);
     }

@@ -13,6 +13,7 @@ import java.util.List;
  * @param backends the service's backends, sorted by name
  */
 public record ServiceStatus(ServiceSpec spec, String maker, List<String> nodes, List<BackendStatus> backends) {
+    /** Creates a snapshot with copies of the lists. */
     public ServiceStatus {
         nodes = List.copyOf(nodes);
         backends = List.copyOf(backends);
@@ -30,6 +31,7 @@ public record ServiceStatus(ServiceSpec spec, String maker, List<String> nodes, 
      */
     public record BackendStatus(
             String name, String node, List<IpAddress> addresses, int weight, Backend.State state, int flows) {
+        /** Creates a snapshot with a copy of the address list. */
         public BackendStatus {
             addresses = List.copyOf(addresses);
         }

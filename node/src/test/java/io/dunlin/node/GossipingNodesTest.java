@@ -185,6 +185,6 @@ class GossipingNodesTest {
     @Test
     void aMemberIsCalledAsItsNodeIs() {
         assertThatThrownBy(() -> NodeConfig.named("a").gossip(GossipConfig.named("b")))
-                .hasMessage("node \"a\" gossips as \"b\": give the member the node's name");
+                .hasMessage("node \"a\" has the gossip name \"b\": the two names must be equal");
     }
 }

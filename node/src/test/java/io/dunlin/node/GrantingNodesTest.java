@@ -67,7 +67,7 @@ class GrantingNodesTest {
             assertThat(addressOf(attach(one, "third"))).as("quarantine").isEqualTo(IpAddress.parse("10.20.0.6"));
             assertThat(addressOf(attach(one, "first"))).as("its own").isEqualTo(IpAddress.parse("10.20.0.2"));
             assertThatThrownBy(() -> attach(one, "third"))
-                    .hasMessage("network \"one\" has an endpoint \"third\" already");
+                    .hasMessage("network \"one\" already has an endpoint \"third\"");
             PoolsStatus.Network status = node.pools().networks().getFirst();
             assertThat(status.owner()).isEqualTo("n1");
             assertThat(status.usage().getFirst().granted()).isEqualTo(5);
@@ -88,7 +88,7 @@ class GrantingNodesTest {
             assertThatThrownBy(() -> attach(network, "one-too-many"))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessage("endpoint \"one-too-many\": 10.20.0.0/26 is exhausted:"
-                            + " 61 of 61 are granted or in quarantine; one is free again soon");
+                            + " 61 of 61 are granted or in quarantine; an address will be free soon");
         }
     }
 
@@ -124,9 +124,8 @@ class GrantingNodesTest {
         var corrupt = config;
         assertThatThrownBy(() -> OverlayNode.start(corrupt))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith(
-                        "state of address pools " + file
-                                + ": no record of granted addresses: it begins with something else. If it is damaged, remove it");
+                .hasMessageStartingWith("state of address pools " + file
+                        + ": not an address allocation file: wrong magic number. If it is damaged, remove it");
         Files.delete(file);
         OverlayNode.start(config).close(); // and the data path's port was let go
     }
@@ -151,7 +150,7 @@ class GrantingNodesTest {
                     .isEqualTo(11);
             assertThat(b.pools().networks().getFirst().owner()).isEqualTo("n1");
             assertThatThrownBy(() -> c.network(NetworkSpec.named("backend").vni(10)))
-                    .hasMessage("node \"n3\" has a network \"backend\" already");
+                    .hasMessage("node \"n3\" already has a network \"backend\"");
         }
     }
 
@@ -196,8 +195,9 @@ class GrantingNodesTest {
             }
             assertThatThrownBy(() -> attach(joined, "e"))
                     .isInstanceOf(IOException.class)
-                    .hasMessage("endpoint \"e\" has no address: node n1, which owns network \"backend\" and grants its"
-                            + " addresses, did not answer: start it, or give the endpoint addresses");
+                    .hasMessage(
+                            "endpoint \"e\" has no address: node n1, which owns network \"backend\" and allocates its"
+                                    + " addresses, did not answer: start it, or give the endpoint static addresses");
             joined.attach(EndpointSpec.named("e").address("10.20.0.9").inMemory());
             assertThat(joined.endpoints()).hasSize(2);
         }
@@ -211,7 +211,7 @@ class GrantingNodesTest {
             assertThatThrownBy(() -> b.network(BACKEND.vni(10)))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessage(
-                            "network \"backend\" is there with VNI 9, [10.20.0.0/26], owner n1, and is asked for with"
+                            "network \"backend\" already exists with VNI 9, [10.20.0.0/26], owner n1, but the request specifies:"
                                     + " VNI 10, not encrypted");
             assertThat(b.network(BACKEND).vni().value()).isEqualTo(9);
         }
@@ -233,7 +233,7 @@ class GrantingNodesTest {
             a.network(BACKEND);
             assertThatThrownBy(() -> b.network(BACKEND.internal()))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageEndingWith("and is asked for with not encrypted, internal");
+                    .hasMessageEndingWith("but the request specifies: not encrypted, internal");
         }
     }
 }

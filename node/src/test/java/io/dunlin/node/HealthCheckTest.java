@@ -23,7 +23,7 @@ class HealthCheckTest {
     void whatIsNoCheckIsRefused(String text) {
         assertThatThrownBy(() -> HealthCheck.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("health check \"" + text + "\": allowed are tcp:PORT and udp:PORT");
+                .hasMessage("invalid health check \"" + text + "\": expected tcp:PORT or udp:PORT");
     }
 
     @Test

@@ -33,9 +33,10 @@ class NodeOptionsTest {
     void refusesAnAddressToAdvertiseThatNobodyReaches() {
         NodeConfig node = NodeConfig.named("a").dataPath("10.99.0.2");
         assertThatThrownBy(() -> NodeOptions.DEFAULT.advertise("0.0.0.0"))
-                .hasMessage("the data path cannot be reached at 0.0.0.0: give the address of one host to advertise");
+                .hasMessage(
+                        "cannot advertise 0.0.0.0 as the data-path address: expected the unicast address of one host");
         assertThatThrownBy(() -> NodeOptions.DEFAULT.advertise("fd00::1").reachedAt(node))
                 .hasMessage(
-                        "node \"a\": the data path is on 10.99.0.2 and advertised as fd00::1: give two IPv4 or two IPv6 addresses");
+                        "node \"a\": the data path is on 10.99.0.2 but is advertised as fd00::1: both addresses must have the same IP version");
     }
 }

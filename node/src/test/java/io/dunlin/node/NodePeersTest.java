@@ -77,7 +77,8 @@ class NodePeersTest {
             assertThat(a.peers().all()).isEmpty();
             assertThatThrownBy(() -> a.peers().await("b", LONG))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("node \"a\" does not gossip, and hears of no other: give it NodeConfig.join");
+                    .hasMessage(
+                            "node \"a\" does not use gossip, so it cannot discover other nodes: configure NodeConfig.join");
         }
     }
 }

@@ -151,7 +151,7 @@ class OverlayNodeTest {
             assertThatThrownBy(() -> network.remote(
                             RemoteSpec.named("x").address("10.0.0.9").vtep("127.0.0.1")))
                     .hasMessage(
-                            "endpoint \"x\": VTEP 127.0.0.1 and the node's data-path address ::1 are of different IP versions");
+                            "endpoint \"x\": VTEP 127.0.0.1 and the node's data-path address ::1 have different IP versions");
         }
     }
 
@@ -220,7 +220,7 @@ class OverlayNodeTest {
             var network = node.network(backend());
             assertThatThrownBy(() -> node.network(backend().vni(5000)))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("node \"one\" has a network \"backend\" already");
+                    .hasMessage("node \"one\" already has a network \"backend\"");
             assertThatThrownBy(() ->
                             node.network(NetworkSpec.named("other").vni(4096).subnet("10.1.0.0/24")))
                     .isInstanceOf(IllegalStateException.class)
@@ -230,7 +230,7 @@ class OverlayNodeTest {
             assertThatThrownBy(() -> network.attach(
                             EndpointSpec.named("web").address("10.0.0.9").inMemory()))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("network \"backend\" has an endpoint \"web\" already");
+                    .hasMessage("network \"backend\" already has an endpoint \"web\"");
             assertThatThrownBy(() -> network.attach(
                             EndpointSpec.named("x").address("10.0.0.3").inMemory()))
                     .isInstanceOf(IllegalStateException.class)
@@ -247,17 +247,18 @@ class OverlayNodeTest {
                     .hasMessage(
                             "endpoint \"x\": address 10.9.0.1 is not in network \"backend\", whose subnets are [10.0.0.0/24, fd00::/64]");
             assertThatThrownBy(() -> network.remote(RemoteSpec.named("x").vtep("127.0.7.2")))
-                    .hasMessage("endpoint \"x\" has no address: give one out of [10.0.0.0/24, fd00::/64]");
+                    .hasMessage("endpoint \"x\" has no address: specify one in [10.0.0.0/24, fd00::/64]");
             assertThatThrownBy(() -> network.remote(
                             RemoteSpec.named("x").address("10.0.0.9").vtep("127.0.7.1")))
-                    .hasMessage("endpoint \"x\": VTEP 127.0.7.1 is this node's own: attach the endpoint instead");
+                    .hasMessage(
+                            "endpoint \"x\": VTEP 127.0.7.1 is this node's own address: attach the endpoint instead");
             assertThatThrownBy(() -> network.remote(
                             RemoteSpec.named("x").address("10.0.0.9").vtep("239.1.1.1")))
                     .hasMessage("endpoint \"x\": VTEP 239.1.1.1 is not the address of one host");
             assertThatThrownBy(() -> network.attach(EndpointSpec.named("tun").address("10.0.0.9")))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessage(
-                            "endpoint \"tun\" wants a TUN device, but this node is portable (asked for): make the endpoint inMemory()");
+                            "endpoint \"tun\" needs a TUN device, but this node uses the portable socket (as configured): make the endpoint inMemory()");
             assertThat(network.endpoints()).hasSize(1);
             assertThat(network.remotes()).hasSize(1);
             network.attach(
@@ -277,7 +278,7 @@ class OverlayNodeTest {
                 OverlayNode.start(loopback.config("narrow", "127.0.7.1").underlayMtu(1280))) {
             assertThatThrownBy(() -> narrow.network(backend()))
                     .hasMessage(
-                            "network \"backend\" needs an MTU of at least 1280, and the underlay's 1280 − 50 leaves 1230");
+                            "network \"backend\" needs an MTU of at least 1280, but the underlay's 1280 − 50 leaves 1230");
         }
     }
 
@@ -303,7 +304,7 @@ class OverlayNodeTest {
                                     + DropReason.UNKNOWN_DESTINATION.description());
             assertThat(lines).isEmpty();
             assertThatThrownBy(() -> node.trace(-1, lines::add))
-                    .hasMessage("trace of -1 packets: allowed are 0 and more");
+                    .hasMessage("invalid number of packets to trace -1: expected 0 or more");
         }
     }
 }

@@ -51,32 +51,32 @@ class PublishedPortTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''                              | allowed are 8080:80",
-                "web                             | allowed are 8080:80",
-                "0:80                            | port 0: allowed are 1 to 65535",
-                "8080:0                          | port 0: allowed are 1 to 65535",
-                "70000:80                        | port 70000: allowed are 1 to 65535",
+                "''                              | expected a form such as 8080:80",
+                "web                             | expected a form such as 8080:80",
+                "0:80                            | invalid port 0: expected 1 to 65535",
+                "8080:0                          | invalid port 0: expected 1 to 65535",
+                "70000:80                        | invalid port 70000: expected 1 to 65535",
                 "9-8:80                          | port 9-8",
                 "8000-8009:80                    | 10 published ports for 1 target ports",
-                "1-60000                         | 60000 ports: allowed are 1000",
-                "8080:80/icmp                    | invalid protocol icmp: allowed are tcp, udp and sctp",
-                "target=80,mode=host,protocol=sctp | hosts choose no ports of SCTP, give one with published=",
-                "published=5000,target=80,protocol=sctp,snat=true | are for TCP alone",
-                "7946:80                         | 7946/tcp is what nodes themselves listen at",
-                "4789:80/udp                     | 4789/udp is what nodes themselves listen at",
+                "1-60000                         | 60000 ports are too many: expected at most 1000",
+                "8080:80/icmp                    | invalid protocol icmp: expected tcp, udp or sctp",
+                "target=80,mode=host,protocol=sctp | SCTP ports are not allocated automatically, so specify one with published=",
+                "published=5000,target=80,protocol=sctp,snat=true | apply only to TCP",
+                "7946:80                         | 7946/tcp is reserved for traffic between nodes",
+                "4789:80/udp                     | 4789/udp is reserved for traffic between nodes",
                 "300.0.0.1:8080:80               | 300.0.0.1",
                 "published=8080                  | missing mandatory field \"target\"",
-                "published=8080,target=x         | target x: allowed are",
-                "published=x,target=80           | published x: allowed are",
+                "published=8080,target=x         | invalid target x: expected",
+                "published=x,target=80           | invalid published value x: expected",
                 "published=8080,target=80,mode=x | invalid publish mode value x",
                 "published=8080,target=80,port=1 | invalid field \"port=1\"",
                 "target=80,target=81             | field target is given twice",
-                "target=80,proxy=v3              | invalid proxy v3: allowed are v1 and v2",
+                "target=80,proxy=v3              | invalid proxy v3: expected v1 or v2",
                 "target=80,proxy=v1,proxy=v2     | field proxy is given twice",
-                "target=80,snat=yes              | invalid snat yes: allowed are true and false",
+                "target=80,snat=yes              | invalid snat yes: expected true or false",
                 "target=80,balancer=web          | not an IP address: \"web\"",
                 "target=80,balancer=10.0.0.1/24  | did you mean 10.0.0.0/24?",
-                "target=53,protocol=udp,snat=true | 53/udp with snat=true: proxy=, snat= and balancer= are for TCP alone",
+                "target=53,protocol=udp,snat=true | 53/udp with snat=true: proxy=, snat= and balancer= apply only to TCP",
             })
     void whatCannotBeIsRefusedWithWhatCan(String text, String message) {
         assertThatThrownBy(() -> PublishedPort.parse(text))
@@ -90,7 +90,7 @@ class PublishedPortTest {
         PublishedPort.check(web, ports("8080:80", "8081:80", "target=80"));
         PublishedPort.check(ServiceSpec.named("all"), ports("8080:80", "8081:81"));
         PublishedPort.check(web, ports("8080:80", "8080:5001/sctp"));
-        refused(web, "publishes its port 81/tcp, and offers [80/tcp]", "8080:81");
+        refused(web, "cannot publish target port 81/tcp: the service offers only [80/tcp]", "8080:81");
         refused(web, "port 8080/tcp is published twice", "8080:80", "192.0.2.1:8080:80");
         refused(web.dnsRoundRobin(), "port published with ingress mode can't be used with dnsrr mode", "8080:80");
         PublishedPort.check(web.dnsRoundRobin(), ports("target=80,mode=host"));
@@ -113,7 +113,7 @@ class PublishedPortTest {
         String most = "target=80" + ",balancer=192.0.2.1".repeat(PortOptions.MOST_BALANCERS);
         assertThat(PublishedPort.parse(most)).hasSize(1);
         assertThatThrownBy(() -> PublishedPort.parse(most + ",balancer=192.0.2.1"))
-                .hasMessageContaining("33 ranges of balancers: allowed are 32");
+                .hasMessageContaining("33 balancer ranges are too many: expected at most 32");
     }
 
     @Test

@@ -150,9 +150,9 @@ class ServedFlowsTest {
             await(() -> read(there) == 1);
             assertThatThrownBy(() -> onOne.services().drain("web.2", THIRTY_SECONDS))
                     .hasMessage("network \"backend\" has no endpoint \"web.2\" on node \"n1\":"
-                            + " it is on node \"n2\", which is to be asked");
+                            + " it is on node \"n2\": send the request to that node");
             assertThatThrownBy(() -> onOne.services().drain("a", THIRTY_SECONDS))
-                    .hasMessage("endpoint \"a\" stands behind no service");
+                    .hasMessage("endpoint \"a\" is not a backend of any service");
             var seen = new LinkedBlockingQueue<ServiceStatus>();
             try (var _ = onOne.services().watch((_, now) -> seen.add(now.orElseThrow()))) {
                 onTwo.services().drain("web.2", THIRTY_SECONDS);

@@ -72,9 +72,9 @@ class ServedNodesTest {
                             EndpointSpec.named("thief").address(vip.toString()).inMemory()))
                     .hasMessage("endpoint \"thief\": " + taken);
             assertThatThrownBy(() -> onOne.service(ServiceSpec.named("api").vip(vip.toString())))
-                    .hasMessage("service \"api\": " + taken + ": give it another");
+                    .hasMessage("service \"api\": " + taken + ": choose another address");
             assertThatThrownBy(() -> onOne.service(ServiceSpec.named("api").vip("10.30.0.3")))
-                    .hasMessage("service \"api\": address 10.30.0.3 is an endpoint's: give it another");
+                    .hasMessage("service \"api\": address 10.30.0.3 is in use by an endpoint: choose another address");
             assertThatThrownBy(() -> onOne.service(ServiceSpec.named("api").vip("10.30.0.1")))
                     .hasMessage("service \"api\": address 10.30.0.1 is the network's gateway (10.30.0.0/26)");
         }
@@ -90,9 +90,10 @@ class ServedNodesTest {
             await(() -> service(onOne, "web") != null);
             assertThatThrownBy(() -> onOne.service(ServiceSpec.named("web").port(81)))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("network \"backend\" has a service \"web\", made by node \"n2\", which is another: vip "
-                            + made.vips().getFirst()
-                            + ", ports 80/tcp, round-robin; asked for is vip, ports 81/tcp, round-robin");
+                    .hasMessage(
+                            "network \"backend\" already has a different service \"web\", created by node \"n2\": existing: vip "
+                                    + made.vips().getFirst()
+                                    + ", ports 80/tcp, round-robin; requested: vip, ports 81/tcp, round-robin");
             var joined = onOne.service(ServiceSpec.named("web").port(80));
             assertThat(joined.vips()).isEqualTo(made.vips());
             attach(onTwo, "web.2");
@@ -101,7 +102,7 @@ class ServedNodesTest {
             hasBackends(onOne);
             assertThat(Objects.requireNonNull(service(onOne, "web")).vips()).isEqualTo(made.vips());
             assertThatThrownBy(() -> onOne.service(ServiceSpec.named("web").port(80)))
-                    .hasMessage("network \"backend\" has a service \"web\" already");
+                    .hasMessage("network \"backend\" already has a service \"web\"");
         }
     }
 
@@ -171,7 +172,7 @@ class ServedNodesTest {
             }
             assertThat(service(network, "web")).isNull();
             assertThat(one.stats().errors())
-                    .containsEntry("a watcher of services: java.lang.IllegalStateException: nosy", 4L);
+                    .containsEntry("service watcher: java.lang.IllegalStateException: nosy", 4L);
         }
     }
 
@@ -243,7 +244,7 @@ class ServedNodesTest {
                 two.context().services().settle();
             }
             assertThatThrownBy(() -> onTwo.service(ServiceSpec.named("web")))
-                    .hasMessage("network \"backend\": service \"web\" is being made already");
+                    .hasMessage("network \"backend\": service \"web\" is already being created");
             assertThatThrownBy(() -> outcome.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
             assertThat(onTwo.service(ServiceSpec.named("web")).vips()).isEqualTo(heard.vips());
         }

@@ -60,7 +60,7 @@ public interface AddressAuthority {
 
     /**
      * Returns whether the node's view of the cluster is presumed complete, because it has heard from the other nodes or
-     * is alone.
+     * is standalone.
      */
     boolean knowsCluster();
 }

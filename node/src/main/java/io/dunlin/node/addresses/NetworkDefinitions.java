@@ -297,7 +297,7 @@ final class NetworkDefinitions {
         if (isVni && areSubnets && isEncryption && isInternal) {
             return null;
         }
-        return "already exists with " + there.text() + ", but was requested with"
+        return "already exists with " + there.text() + ", but the request specifies:"
                 + (asked.vni() == null ? "" : " VNI " + asked.vni() + ",")
                 + (asked.subnets().isEmpty() ? "" : " " + asked.subnets() + ",")
                 + (asked.isEncrypted() ? " encrypted" : " not encrypted")

@@ -144,8 +144,8 @@ public final class LocalServer implements AutoCloseable {
                 return;
             } catch (IOException | OutOfMemoryError e) {
                 if (listener.isOpen()) {
-                    LockSupport.parkNanos(AFTER_FAILURE.toNanos()); // probably out of file descriptors or memory,
-                    // so back off instead of spinning.
+                    // Probably out of file descriptors or memory: back off instead of spinning.
+                    LockSupport.parkNanos(AFTER_FAILURE.toNanos());
                 }
             }
         }

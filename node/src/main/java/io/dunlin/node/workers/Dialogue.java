@@ -38,7 +38,7 @@ final class Dialogue {
     static final int SUCCESS = 64;
 
     /**
-     * The maximum number of polls per packet, which bounds the wait even if the clock stands still, as in simulations.
+     * The maximum number of polls per packet, which bounds the wait even if the clock does not advance, as in simulations.
      */
     static final int MOST_LOOKS = 2000;
 

@@ -221,7 +221,7 @@ class AddressBytesTest {
         byte[] bytes = LedgerFormat.encode(Map.of("a", NETWORK_RECORD), Map.of("b", Map.of()), new byte[0]);
         assertThatThrownBy(() -> LedgerFormat.decode(bytes))
                 .hasMessageStartingWith("malformed, though its sum is right: ")
-                .hasMessageEndingWith("addresses of network b, which is none");
+                .hasMessageEndingWith("addresses for unknown network b");
     }
 
     @Test
@@ -237,7 +237,7 @@ class AddressBytesTest {
             assertThatThrownBy(() -> LedgerFormat.decode(damaged)).isInstanceOf(IOException.class);
         }
         assertThatThrownBy(() -> LedgerFormat.decode(new byte[100]))
-                .hasMessage("no record of granted addresses: it begins with something else");
+                .hasMessage("not an address allocation file: wrong magic number");
         byte[] later = whole.clone();
         later[8] = 2;
         assertThatThrownBy(() -> LedgerFormat.decode(later)).hasMessage("version 2 is not known, 1 is");

@@ -230,9 +230,9 @@ class AddressLedgerTest {
         assertThat(ledger.request("one", DB, 1, List.of())).isEqualTo(has("10.0.0.2"));
         assertThat(ledger.request("one", new Holder("n4", "x"), 1, List.of())).isEqualTo(has("10.0.0.4"));
         assertThat(ledger.request("one", new Holder("n5", "y"), 1, List.of(THIRD)))
-                .isEqualTo(new Answer.No("10.0.0.3 is granted to endpoint \"web\" of node n2"));
+                .isEqualTo(new Answer.No("10.0.0.3 is allocated to endpoint \"web\" of node n2"));
         assertThat(ledger.request("one", new Holder("n5", "y"), 2, List.of(IpAddress.parse("10.1.0.3"))))
-                .isEqualTo(new Answer.No("10.1.0.3 is in no subnet of network \"one\", which are [10.0.0.0/24]"));
+                .isEqualTo(new Answer.No("10.1.0.3 is not in network \"one\", whose subnets are [10.0.0.0/24]"));
         assertThat(ledger.holdings("one")).hasSize(3);
     }
 

@@ -246,7 +246,7 @@ class AddressSimulationTest {
         cluster.run(Duration.ofSeconds(30));
         assertThat(one.refusal("of-n1")).isEmpty(); // whose network is the elder
         assertThat(two.refusal("of-n2"))
-                .hasValueSatisfying(why -> assertThat(why).contains("is granted to endpoint \"of-n1\" of node n1"));
+                .hasValueSatisfying(why -> assertThat(why).contains("is allocated to endpoint \"of-n1\" of node n1"));
 
         two.detach("of-n2");
         two.attach("of-n2");
@@ -342,7 +342,7 @@ class AddressSimulationTest {
         cluster.station("n2").attach("e");
         cluster.run(Duration.ofSeconds(10));
         assertThat(cluster.unanswered).isEqualTo(2);
-        assertThat(cluster.station("n1").lastReason).contains("cannot write down which");
+        assertThat(cluster.station("n1").lastReason).contains("but cannot save them");
         assertThat(cluster.station("n2").lastReason).contains("node n1").contains("did not answer");
         assertThat(live(cluster)).isEmpty();
         cluster.station("n1").isDiskFull = false;

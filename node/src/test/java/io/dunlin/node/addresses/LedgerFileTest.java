@@ -37,15 +37,15 @@ class LedgerFileTest {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
         assertThatThrownBy(() -> new LedgerFile(path).read())
                 .hasMessage(
-                        "mode rw-rw----, where rw------- is needed: others may have changed it (chmod 600, if they have not)");
+                        "mode rw-rw----, expected rw-------: other users may have changed it (if they have not, run chmod 600)");
         Path link = Files.createSymbolicLink(directory.resolve("link"), path);
-        assertThatThrownBy(() -> new LedgerFile(link).read()).hasMessage("no plain file");
+        assertThatThrownBy(() -> new LedgerFile(link).read()).hasMessage("not a regular file");
         Path large = directory.resolve("large");
         assertThatThrownBy(() -> new LedgerFile(large).write(new byte[LedgerFile.MAX_LENGTH + 1]))
-                .hasMessageContaining("more than the 67108864 that " + large + " may have");
+                .hasMessageContaining("exceed the limit of 67108864 for " + large + ":");
         assertThat(large).doesNotExist();
         Path lost = directory.resolve("missing").resolve("pools");
         assertThatThrownBy(() -> new LedgerFile(lost).read())
-                .hasMessage("directory " + directory.resolve("missing") + " is not there: make it");
+                .hasMessage("directory " + directory.resolve("missing") + " does not exist: create it");
     }
 }

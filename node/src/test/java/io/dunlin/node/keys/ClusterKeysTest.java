@@ -342,7 +342,8 @@ class ClusterKeysTest {
         pass(A_MINUTE);
         assertThat(station("a").refusals).isGreaterThan(10);
         assertThat(station("a").errors.snapshot())
-                .containsOnlyKeys("the data path did not take new associations: java.io.IOException: no engine");
+                .containsOnlyKeys(
+                        "cannot install new security associations in the data path: java.io.IOException: no engine");
         station("a").refuses = false;
         pass(TICK);
         assertThat(station("a").sendsTo()).containsExactly(vtep("b"));

@@ -41,6 +41,7 @@ class HttpRequestTest {
         String header = "cookie: " + "x".repeat(40_000) + "\r\n";
 
         assertThat(read(header + "\r\n").headers().get("cookie")).hasSize(40_000);
-        assertThatThrownBy(() -> read(header + header + "\r\n")).hasMessageContaining("headers of more than 65536");
+        assertThatThrownBy(() -> read(header + header + "\r\n"))
+                .hasMessageContaining("the request headers exceed 65536");
     }
 }

@@ -121,7 +121,7 @@ class ProxyHeaderTest {
                         .caller())
                 .isEmpty();
         assertThatThrownBy(() -> read(ascii(start + "x".repeat(106 - start.length()) + "\r\n")))
-                .hasMessageContaining("108 bytes: allowed are 107");
+                .hasMessageContaining("108 bytes is too long: expected at most 107");
         assertThatThrownBy(() -> new ProxyHeader().take(ByteBuffer.wrap(ascii("x".repeat(200)))))
                 .isInstanceOf(ProtocolException.class);
         assertThat(new ProxyHeader().take(local(ProxyHeader.MOST))).isTrue();

@@ -36,12 +36,12 @@ class UnderlayWatchTest {
                 .hasSize(2)
                 .first()
                 .asString()
-                .startsWith("its address 192.168.39.1 is gone from this host: ");
-        assertThat(warnings).last().isEqualTo("192.168.39.1 is there as it was at the start");
+                .startsWith("the data-path address 192.168.39.1 has been removed from this host: ");
+        assertThat(warnings).last().isEqualTo("192.168.39.1 is back with its original MTU");
     }
 
     @Test
     void saysWhenTheInterfaceCarriesLessThanTheNodeSends() {
-        assertThat(after(9000, 1400, 1400)).singleElement().asString().contains("carries packets of 1400 bytes");
+        assertThat(after(9000, 1400, 1400)).singleElement().asString().contains("has dropped from 1500 to 1400 bytes");
     }
 }

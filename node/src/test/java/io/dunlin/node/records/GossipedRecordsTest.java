@@ -258,10 +258,10 @@ class GossipedRecordsTest {
     void refusesToTellMoreThanOthersRead() {
         var many = Collections.nCopies(49, IpAddress.parse("10.0.0.2"));
         assertThatThrownBy(() -> new EndpointRecord(new Vni(1), 0, many))
-                .hasMessage("49 addresses of an endpoint to be gossiped: allowed are 1 to 48");
-        assertThatThrownBy(() -> new NodeRecord(1, many)).hasMessage("49 VTEPs: allowed are 1 to 4");
+                .hasMessage("49 addresses in an endpoint announcement: expected 1 to 48");
+        assertThatThrownBy(() -> new NodeRecord(1, many)).hasMessage("49 VTEPs: expected 1 to 4");
         assertThatThrownBy(() -> new NodeRecord(0, many.subList(0, 1)))
-                .hasMessage("data-path port 0: allowed are 1 to 65535");
+                .hasMessage("invalid data-path port 0: expected 1 to 65535");
     }
 
     @Property

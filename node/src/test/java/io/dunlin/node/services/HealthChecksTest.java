@@ -199,6 +199,6 @@ class HealthChecksTest {
         assertThatThrownBy(() -> often.timeout(Duration.ofMillis(1001)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
-                        "health check with timeout PT1.001S and interval PT1S: a question is over before the next one");
+                        "health check timeout PT1.001S exceeds the interval PT1S: use a shorter timeout or a longer interval");
     }
 }

@@ -104,7 +104,7 @@ class WorkerTest {
             worker.remove(device);
             worker.remove(device);
             assertThat(errors.snapshot())
-                    .containsOnlyKeys("endpoint \"web\" failed and is not used any more: java.io.IOException: gone");
+                    .containsOnlyKeys("endpoint \"web\" failed and has been disabled: java.io.IOException: gone");
             assertThatThrownBy(() -> worker.call(() -> {
                         throw new IOException("a task's own");
                     }))
