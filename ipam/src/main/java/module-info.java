@@ -1,6 +1,6 @@
 /**
- * Pools that hand out subnets, addresses, VNIs and ports, none of them twice. Stands alone: it needs none of the other modules, and nothing but
- * the JDK.
+ * IP address management (IPAM): pools that allocate subnets, addresses, VNIs and ports without duplicates. This module
+ * depends only on the JDK.
  */
 module io.dunlin.ipam {
     requires static transitive org.jspecify;

@@ -8,17 +8,18 @@ import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
 
 /**
- * An IPv4 or IPv6 address as 128 bits; IPv4 in its mapped form ::ffff:a.b.c.d (RFC 4291 section 2.5.5.2), so one order serves both.
+ * An IPv4 or IPv6 address in 128 bits. IPv4 addresses use the mapped form ::ffff:a.b.c.d (RFC 4291 section 2.5.5.2), so
+ * both families share one ordering.
  *
- * @param high the upper 64 bits; 0 for IPv4
- * @param low the lower 64 bits; 0x0000ffff then the four bytes for IPv4
+ * @param high the upper 64 bits, which are 0 for IPv4
+ * @param low the lower 64 bits; for IPv4, 0x0000ffff followed by the four address bytes
  */
 public record Address(long high, long low) implements Comparable<Address> {
     private static final long IPV4 = 0x0000_ffff_0000_0000L;
 
-    /** In full and without leading zeros, which some read as octal (RFC 6943 section 3.1.1). */
+    /** Matches all four octets without leading zeros, which some parsers read as octal (RFC 6943 section 3.1.1). */
     private static final Pattern IPV4_TEXT = Pattern.compile("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}");
-    /** Without a zone. */
+    /** Matches the characters of an IPv6 literal without a zone. */
     private static final Pattern IPV6_TEXT = Pattern.compile("(?=.*:)[0-9a-fA-F:.]{2,45}");
 
     public static Address ofIpv4(int bits) {
@@ -33,22 +34,23 @@ public record Address(long high, long low) implements Comparable<Address> {
                 : new Address(buffer.getLong(), buffer.getLong());
     }
 
-    /** Reads {@code 10.0.0.1} or {@code fd00::1}; never asks a name server. */
+    /** Parses an address literal such as {@code 10.0.0.1} or {@code fd00::1}. Never performs a DNS lookup. */
     public static Result<Address> read(String text) {
         if (IPV4_TEXT.matcher(text).matches() || IPV6_TEXT.matcher(text).matches()) {
             try {
                 return new Result.Granted<>(of(InetAddress.ofLiteral(text)));
             } catch (IllegalArgumentException _) {
-                // refused below, as what does not even look like one
+                // rejected below, with the same message as any other invalid text
             }
         }
-        return Invalid.because("not an IP address: " + Invalid.quote(text) + " (like 10.0.0.2 or fd00::2)");
+        return Invalid.because(
+                "not an IP address: " + Invalid.quote(text) + " (expected, for example, 10.0.0.2 or fd00::2)");
     }
 
     /**
-     * Reads an address that a program holds.
+     * Parses an address literal that is expected to be valid.
      *
-     * @throws IllegalArgumentException with what {@link #read} refuses it for
+     * @throws IllegalArgumentException if {@link #read} rejects the text
      */
     public static Address parse(String text) {
         return read(text).orElseThrow();
@@ -65,7 +67,7 @@ public record Address(long high, long low) implements Comparable<Address> {
                             ByteBuffer.allocate(Integer.BYTES).putInt((int) low).array())
                     : Inet6Address.getByAddress(null, bytes(), -1);
         } catch (UnknownHostException e) {
-            throw new AssertionError("4 and 16 bytes are an address", e);
+            throw new AssertionError("an address of 4 or 16 bytes is always valid", e);
         }
     }
 
@@ -73,19 +75,22 @@ public record Address(long high, long low) implements Comparable<Address> {
         return ByteBuffer.allocate(2 * Long.BYTES).putLong(high).putLong(low).array();
     }
 
-    /** The MAC address of the endpoint that has this address: 02:42 and its last four bytes. */
+    /** Returns the MAC address of the endpoint with this address: 02:42 followed by the last four address bytes. */
     public Mac mac() {
         return new Mac(Mac.LOCAL_PREFIX | low & 0xffff_ffffL);
     }
 
-    /** Unsigned order of the 128 bits. */
+    /** Compares the addresses as unsigned 128-bit integers. */
     @Override
     public int compareTo(Address other) {
         int byHigh = Long.compareUnsigned(high, other.high);
         return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
     }
 
-    /** Dotted for IPv4, RFC 5952 (lower case, the longest run of zeros shortened) for IPv6. */
+    /**
+     * Returns dotted-decimal form for IPv4, or RFC 5952 form for IPv6 (lower case, with the longest run of zeros
+     * compressed).
+     */
     @Override
     public String toString() {
         if (family() == Family.IPV4) {
@@ -93,7 +98,7 @@ public record Address(long high, long low) implements Comparable<Address> {
             return (bits >>> 24) + "." + (bits >>> 16 & 0xff) + "." + (bits >>> 8 & 0xff) + "." + (bits & 0xff);
         }
         int longest = -1;
-        int length = 1; // a single zero is not shortened
+        int length = 1; // a single zero group is not compressed
         for (int i = 0; i < 8; i++) {
             int end = i;
             while (end < 8 && group(end) == 0) {

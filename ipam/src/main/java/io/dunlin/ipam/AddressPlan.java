@@ -5,18 +5,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the addresses of a subnet are handed out.
+ * Describes how the addresses of a subnet are allocated.
  *
- * @param subnet IPv4, or IPv6 of /64 or longer
- * @param gateway kept free for the gateway; null: the first usable address, and none in a /32 or /128
- * @param range where addresses are taken from; null: the whole subnet. Others are granted to who asks for them by name
+ * @param subnet an IPv4 subnet, or an IPv6 subnet with a prefix length of at least 64
+ * @param gateway the address reserved for the gateway, or null for the first usable address; a /32 or /128 has no
+ *     gateway
+ * @param range the range for dynamic allocation, or null for the whole subnet. Addresses outside it can only be claimed
+ *     explicitly
  */
 public record AddressPlan(
         Subnet subnet, @Nullable Address gateway, @Nullable Subnet range) {
-    /** RFC 2526: the highest 128 interface identifiers are anycast addresses. Kept free in a /64, where they are no loss. */
+    /**
+     * The number of highest interface identifiers that RFC 2526 reserves for anycast. They are reserved only in a /64,
+     * where the loss is negligible.
+     */
     private static final long ANYCAST = 128;
 
-    /** Its host's numbers are unsigned longs. */
+    /** The minimum IPv6 prefix length, which makes every host number fit in an unsigned long. */
     static final int SHORTEST_IPV6 = 64;
 
     public static AddressPlan of(Subnet subnet) {
@@ -31,21 +36,21 @@ public record AddressPlan(
         return new AddressPlan(subnet, gateway, part);
     }
 
-    /** Why there can be no such subnet; empty: there can. */
+    /** Returns the reason why this plan is invalid, or empty if it is valid. */
     public Optional<Refusal> refusal() {
         if (subnet.prefix() == 0) {
-            return invalid(subnet + " has mask length 0 and takes all addresses there are");
+            return invalid(subnet + " has prefix length 0 and would cover the entire address space");
         }
         if (subnet.family() == Family.IPV6 && subnet.prefix() < SHORTEST_IPV6) {
-            return invalid(
-                    subnet + " is larger than an IPv6 subnet may be: /" + SHORTEST_IPV6 + " (RFC 4291 section 2.5.4)");
+            return invalid(subnet + " is too large: an IPv6 subnet can be at most a /" + SHORTEST_IPV6
+                    + " (RFC 4291 section 2.5.4)");
         }
         Optional<Refusal> special = SpecialRange.refusal(subnet);
         if (special.isPresent()) {
             return special;
         }
         if (gateway != null && (!subnet.contains(gateway) || !isUsable(subnet.hostOf(gateway)))) {
-            return invalid("gateway " + gateway + " is no address of a host in " + subnet);
+            return invalid("gateway " + gateway + " is not a usable host address in " + subnet);
         }
         if (gateway != null && subnet.hostBits() == 0) {
             return invalid("gateway " + gateway + " would leave no usable address in " + subnet);
@@ -64,7 +69,7 @@ public record AddressPlan(
         return Optional.of(new Invalid(reason));
     }
 
-    /** Where the gateway is; empty in a subnet of one address. */
+    /** Returns the gateway address, or empty if the subnet has only one address. */
     public Optional<Address> gatewayAddress() {
         long host = gatewayHost();
         return host == CellTree.NONE ? Optional.empty() : Optional.of(subnet.address(host));
@@ -77,7 +82,10 @@ public record AddressPlan(
         return subnet.hostBits() == 0 ? CellTree.NONE : firstUsable();
     }
 
-    /** The first number of a host: 0 where there are one or two addresses (RFC 3021, RFC 6164), else 0 is the network's or the routers'. */
+    /**
+     * Returns the first usable host number. It is 0 in subnets of one or two addresses (RFC 3021, RFC 6164). In larger
+     * ones, host 0 is the network address or the subnet-router anycast address.
+     */
     long firstUsable() {
         return subnet.hostBits() <= 1 ? 0 : 1;
     }

@@ -1,29 +1,30 @@
 package io.dunlin.ipam;
 
 /**
- * A range of addresses that is cut into subnets of one length: 10.0.0.0/8 into /24.
+ * An address range that is divided into subnets of equal size, for example 10.0.0.0/8 into /24 subnets.
  *
- * @param range what is cut
- * @param subnetPrefix the prefix length of each subnet: at least the range's, and one that leaves room for a gateway and an endpoint
+ * @param range the range to divide
+ * @param subnetPrefix the prefix length of each subnet. It must be at least that of the range, and leave addresses for
+ *     a gateway and one endpoint
  */
 public record AddressPool(Subnet range, int subnetPrefix) {
-    /** 10.0.0.0/8 cut into 65,536 subnets of 254 addresses. */
+    /** The default pool: 10.0.0.0/8, divided into 65,536 subnets of 254 usable addresses. */
     public static final AddressPool DEFAULT = new AddressPool(Subnet.parse("10.0.0.0/8"), 24);
 
-    /** The number of a subnet in its pool has fewer bits. */
+    /** The maximum number of bits in the index of a subnet within its pool. */
     static final int MAX_BITS = 60;
 
-    /** How many bits number the subnets. */
+    /** Returns the number of bits in the index of a subnet. */
     int bits() {
         return subnetPrefix - range.prefix();
     }
 
-    /** How many subnets it has. */
+    /** Returns the number of subnets in the pool. */
     long size() {
         return 1L << bits();
     }
 
-    /** The subnet with that number. */
+    /** Returns the subnet with the given index. */
     Subnet subnet(long number) {
         int shift = range.family().bits() - subnetPrefix;
         Address base = range.base();
@@ -34,7 +35,7 @@ public record AddressPool(Subnet range, int subnetPrefix) {
                 subnetPrefix);
     }
 
-    /** The number of the subnet that an address of this pool is in. */
+    /** Returns the index of the subnet that contains {@code address}, which must be in this pool. */
     long numberOf(Address address) {
         int shift = range.family().bits() - subnetPrefix;
         long high = address.high() ^ range.base().high();
@@ -44,7 +45,7 @@ public record AddressPool(Subnet range, int subnetPrefix) {
                 : low >>> shift | (shift == 0 ? 0 : high << (Long.SIZE - shift));
     }
 
-    /** What of {@code number << shift} goes beyond 64 bits. */
+    /** Returns the bits of {@code number << shift} that overflow 64 bits. */
     private static long carried(long number, int shift) {
         return shift == 0 ? 0 : number >>> (Long.SIZE - shift);
     }

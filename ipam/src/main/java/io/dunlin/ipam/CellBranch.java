@@ -3,12 +3,15 @@ package io.dunlin.ipam;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A node whose mixed parts are nodes. It remembers its longest run of free cells until a cell changes. */
+/**
+ * An inner node of a {@link CellTree}, whose mixed parts are child nodes. It caches its longest run of free cells until
+ * a cell changes.
+ */
 final class CellBranch extends CellNode {
     private static final CellNode[] NO_NODES = {};
     private final int shift;
     private CellNode[] nodes = NO_NODES;
-    /** Of all its cells; null until somebody asks, and again once a cell has changed. */
+    /** The cached free runs of the whole node. Computed lazily, and reset to null when a cell changes. */
     private @Nullable FreeRuns known;
 
     CellBranch(int shift) {
@@ -32,7 +35,7 @@ final class CellBranch extends CellNode {
         super.free(first, last);
     }
 
-    /** A node for a part, all free. */
+    /** Creates a child node in which all cells are free. */
     private CellNode newPart() {
         return shift == 2 * PART_BITS ? new CellLeaf() : new CellBranch(shift - PART_BITS);
     }
@@ -69,7 +72,7 @@ final class CellBranch extends CellNode {
             return;
         }
         int first = Long.bitCount(mixed & lower(Long.numberOfTrailingZeros(parts)));
-        int count = Long.bitCount(parts); // neighbours: one, or all that lie between two
+        int count = Long.bitCount(parts); // the dropped parts are always adjacent in the array
         var shorter = Arrays.copyOf(nodes, nodes.length - count);
         System.arraycopy(nodes, first + count, shorter, first, shorter.length - first);
         nodes = shorter;
@@ -116,12 +119,12 @@ final class CellBranch extends CellNode {
         runs.mixed(own.head(), own.longest(), own.tail());
     }
 
-    /** The nodes of the mixed parts, to be read. */
+    /** Returns the child nodes of the mixed parts. The array must not be modified. */
     CellNode[] nodes() {
         return nodes;
     }
 
-    /** Takes parts and nodes as they are, for a tree that is read. */
+    /** Sets the node's contents during deserialization. */
     void restore(long fullParts, long mixedParts, CellNode[] mixedNodes) {
         full = fullParts;
         mixed = mixedParts;

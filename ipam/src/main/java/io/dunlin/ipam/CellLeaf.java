@@ -1,13 +1,16 @@
 package io.dunlin.ipam;
 
 /**
- * The lowest node: its parts are of 64 cells, and a mixed one is a word of which bit c says that cell c is taken. A few words lie side by side;
- * more than {@value #MOST_PACKED} each in the place of its part, as cells come and go there, and moving their neighbours each time took a third of the time
- * of a nearly full pool (IpamBenchmark).
+ * A leaf of a {@link CellTree}. Each part has 64 cells, and a mixed part is a word in which bit c is set if cell c is
+ * taken. Up to {@value #MOST_PACKED} words are stored in a packed array. Beyond that, the array is indexed directly by
+ * part, because shifting packed words took a third of the time in a nearly full pool (IpamBenchmark).
  */
 final class CellLeaf extends CellNode {
     private static final int MOST_PACKED = 16;
-    /** Fewer than this are packed again; not one less than the most, so that one cell that comes and goes does not move all. */
+    /**
+     * The number of words below which the array is packed again. The gap to the upper threshold keeps one toggling cell
+     * from causing repeated conversions.
+     */
     private static final int FEWEST_SPREAD = 8;
 
     private static final long[] NO_WORDS = {};
@@ -77,7 +80,7 @@ final class CellLeaf extends CellNode {
         }
     }
 
-    /** The words of these parts, all of which are mixed, side by side. */
+    /** Returns the words of the given mixed parts as a packed array. */
     private long[] packed(long parts) {
         var side = new long[Long.bitCount(parts)];
         int count = 0;
@@ -87,7 +90,7 @@ final class CellLeaf extends CellNode {
         return side;
     }
 
-    /** The words that lie side by side, each in the place of its part. */
+    /** Converts packed words to an array that is indexed by part. */
     private static long[] spread(long[] packed, long parts) {
         var places = new long[PARTS];
         int count = 0;
@@ -137,12 +140,12 @@ final class CellLeaf extends CellNode {
         }
     }
 
-    /** The words of the mixed parts, side by side. */
+    /** Returns the words of all mixed parts as a packed array. */
     long[] words() {
         return packed(mixed);
     }
 
-    /** Takes parts and words as they are, for a tree that is read. */
+    /** Sets the node's contents during deserialization. */
     void restore(long fullParts, long mixedParts, long[] mixedWords) {
         full = fullParts;
         mixed = mixedParts;

@@ -1,22 +1,22 @@
 package io.dunlin.ipam;
 
 /**
- * 64 parts of a {@link CellTree}, each wholly free, wholly taken, or mixed. Mixed parts alone are stored, side by side in the order of their
- * numbers. Cells are numbered from 0 in each node.
+ * A node of a {@link CellTree} with 64 parts, each of which is entirely free, entirely taken, or mixed. Only mixed
+ * parts are stored, in index order. Cell numbers are relative to the node and start at 0.
  */
 abstract sealed class CellNode permits CellBranch, CellLeaf {
     static final int PARTS = 64;
     static final int PART_BITS = 6;
 
-    /** Bit p: part p is taken to the last cell. */
+    /** A mask in which bit p is set if every cell of part p is taken. */
     long full;
-    /** Bit p: of part p some cells are taken and some free. Never a bit that {@link #full} has. */
+    /** A mask in which bit p is set if part p has both taken and free cells. Disjoint from {@link #full}. */
     long mixed;
 
-    /** How often a cell's number is to be shifted right to give its part's. */
+    /** Returns the right shift that converts a cell number to the index of its part. */
     abstract int shift();
 
-    // what is done inside one mixed part, whose cells are numbered from 0 in turn
+    // Operations within one mixed part; cell numbers are relative to that part.
 
     abstract long nextFreeIn(int part, long from);
 
@@ -24,10 +24,10 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
 
     abstract long countIn(int part, long first, long last);
 
-    /** Stores an empty part, to be filled at once. */
+    /** Allocates storage for a part that is about to become mixed, with all its cells taken or all free. */
     abstract void insert(int part, boolean isTaken);
 
-    /** Forgets the storage of mixed parts. */
+    /** Releases the storage of the given mixed parts. */
     abstract void drop(long parts);
 
     abstract void takeIn(int part, long first, long last);
@@ -40,7 +40,7 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
 
     abstract void runsIn(int part, long first, long last, FreeRuns runs);
 
-    /** Where mixed part {@code part} lies among those that are stored. */
+    /** Returns the position of a mixed part among the stored parts. */
     final int place(int part) {
         return Long.bitCount(mixed & lower(part));
     }
@@ -65,17 +65,17 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
         return (parts >>> part & 1) != 0;
     }
 
-    /** The bits below {@code part}. */
+    /** Returns a mask of the bits below {@code part}. */
     static long lower(int part) {
         return (1L << part) - 1;
     }
 
-    /** The bits above {@code part}. */
+    /** Returns a mask of the bits above {@code part}. */
     private static long upper(int part) {
         return -2L << part;
     }
 
-    /** The first free cell from {@code from} on, or {@link CellTree#NONE}. */
+    /** Returns the first free cell at or after {@code from}, or {@link CellTree#NONE}. */
     final long nextFree(long from) {
         int part = part(from);
         if (has(mixed, part)) {
@@ -94,7 +94,7 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
         return number(first, has(mixed, first) ? nextFreeIn(first, 0) : 0);
     }
 
-    /** The first taken cell from {@code from} on, or {@link CellTree#NONE}. */
+    /** Returns the first taken cell at or after {@code from}, or {@link CellTree#NONE}. */
     final long nextTaken(long from) {
         int part = part(from);
         if (has(mixed, part)) {
@@ -202,7 +202,7 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
         full &= ~bit;
     }
 
-    /** Tells {@code runs} of the cells from {@code first} to {@code last}, in their order. */
+    /** Reports the cells from {@code first} to {@code last} to {@code runs}, in order. */
     void runs(long first, long last, FreeRuns runs) {
         int from = part(first);
         int to = part(last);

@@ -3,26 +3,31 @@ package io.dunlin.ipam;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of up to 2<sup>64</sup> cells are taken. A tree of 64 parts a node; a part that is wholly free or wholly taken costs two bits, so a
- * full pool needs no more memory than an empty one, and a pool of 2<sup>56</sup> cells no more than what is taken of it. Next free cell,
- * next taken cell, taking and freeing a range of any length: a few word operations for each level (4 at 2<sup>24</sup> cells).
+ * A sparse bitmap that records which of up to 2<sup>64</sup> cells are taken. It is a tree with 64 parts per node. A
+ * part that is entirely free or entirely taken costs two bits, so a full pool needs no more memory than an empty one,
+ * and a pool of 2<sup>56</sup> cells needs memory only for the taken ones. Finding the next free or taken cell, and
+ * taking or freeing a range of any length, cost a few word operations per level (4 levels for 2<sup>24</sup> cells).
  *
- * <p>Rejected (docs/adr/0019): a flat bitmap with summaries (no IPv6), sorted runs in a balanced tree (40 bytes and a walk where single
- * addresses come and go), a hash map of addresses (50 bytes each).
+ * <p>docs/adr/0019 describes the rejected alternatives: a flat bitmap with summaries (too large for IPv6), sorted runs
+ * in a balanced tree (40 bytes and a traversal per isolated address), and a hash map (50 bytes per address).
  */
 final class CellTree {
-    /** No such cell. */
+    /** The result of a search that found no cell. */
     static final long NONE = -1;
-    /** The largest number of a cell, unsigned: the one above it means {@link #NONE}. */
+    /** The largest cell number, unsigned. The value above it is {@link #NONE}. */
     static final long MAX_CELL = -2;
 
     private static final int MAX_BITS = 64;
 
     private final int rootShift;
-    /** Null until a cell is taken: most trees of small pools stay empty. */
+    /** The root, allocated lazily because most trees of small pools stay empty. */
     private @Nullable CellBranch root;
 
-    /** @param bits of a cell's number: 1 to 64 */
+    /**
+     * Creates a tree in which all cells are free.
+     *
+     * @param bits the number of bits in a cell number, 1 to 64
+     */
     CellTree(int bits) {
         this.rootShift = rootShift(bits);
     }
@@ -32,16 +37,16 @@ final class CellTree {
         this.root = root;
     }
 
-    /** The highest cell that the root has room for. */
+    /** Returns the highest cell number that the root can hold. */
     private long limit() {
         int bits = rootShift + CellNode.PART_BITS;
         return bits < MAX_BITS ? (1L << bits) - 1 : MAX_CELL;
     }
 
-    /** The lowest shift of a branch at which 64 parts hold all cells. */
+    /** Returns the smallest root shift at which 64 parts cover all cell numbers of the given width. */
     static int rootShift(int bits) {
         if (bits < 1 || bits > MAX_BITS) {
-            throw new IllegalArgumentException(bits + " bits: allowed are 1 to " + MAX_BITS);
+            throw new IllegalArgumentException("invalid width of " + bits + " bits: expected 1 to " + MAX_BITS);
         }
         int shift = 2 * CellNode.PART_BITS;
         while (shift + CellNode.PART_BITS < bits) {
@@ -65,7 +70,7 @@ final class CellTree {
         return nextTaken(cell) == cell;
     }
 
-    /** The first free cell from {@code first} to {@code last}, as far as there is room for, or {@link #NONE}. */
+    /** Returns the first free cell from {@code first} to {@code last} within the tree's capacity, or {@link #NONE}. */
     long nextFree(long first, long last) {
         if (!isWithin(first)) {
             return NONE;
@@ -74,7 +79,7 @@ final class CellTree {
         return Long.compareUnsigned(free, last) <= 0 ? free : NONE;
     }
 
-    /** The first taken cell from {@code first} on, or {@link #NONE}. */
+    /** Returns the first taken cell at or after {@code first}, or {@link #NONE}. */
     long nextTaken(long first) {
         return root != null && isWithin(first) ? root.nextTaken(first) : NONE;
     }
@@ -97,12 +102,12 @@ final class CellTree {
         free(cell, cell);
     }
 
-    /** Cells that are taken and lie side by side. */
+    /** Receives runs of consecutive taken cells. */
     interface Runs {
         void run(long first, long last);
     }
 
-    /** Tells of all taken cells, in their order. */
+    /** Reports every run of taken cells, in ascending order. */
     void takenRuns(Runs runs) {
         long first = nextTaken(0);
         while (first != NONE) {
@@ -120,12 +125,15 @@ final class CellTree {
         return Long.compareUnsigned(a, b) < 0 ? a : b;
     }
 
-    /** How many from {@code first} to {@code last} are taken, unsigned. */
+    /** Returns the number of taken cells from {@code first} to {@code last}, as an unsigned value. */
     long count(long first, long last) {
         return root != null && isWithin(first) ? root.count(first, min(last, limit())) : 0;
     }
 
-    /** The longest run of free cells from {@code first} to {@code last}, unsigned. Looks at what changed since it was last asked. */
+    /**
+     * Returns the length of the longest run of free cells from {@code first} to {@code last}, as an unsigned value.
+     * Only subtrees that changed since the previous call are rescanned.
+     */
     long longestFreeRun(long first, long last) {
         if (root == null) {
             return last - first + 1;

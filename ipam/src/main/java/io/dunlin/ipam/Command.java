@@ -1,42 +1,42 @@
 package io.dunlin.ipam;
 
 /**
- * What {@link IpamState#apply} is asked. Each carries the time in milliseconds of one clock; one that is earlier than what a pool
- * was told before counts as that.
+ * An operation for {@link IpamState#apply}. Every command carries a timestamp in milliseconds, and all timestamps must
+ * come from the same clock. A timestamp earlier than the latest one that a pool has seen is treated as equal to it.
  *
- * @param <T> what is granted, or given back
+ * @param <T> the type of the value that is allocated or released
  */
 public sealed interface Command<T> {
     Requester requester();
 
     long nowMillis();
 
-    /** The next subnet of the pools of a family. */
+    /** Allocates the next free subnet from the pools of an address family. */
     record RequestSubnet(Requester requester, Family family, long nowMillis) implements Command<Subnet> {}
 
-    /** A subnet of each family, or none. */
+    /** Allocates one IPv4 and one IPv6 subnet atomically. */
     record RequestSubnetPair(Requester requester, long nowMillis) implements Command<SubnetPair> {}
 
-    /** This subnet, in a pool or not; it is out of circulation until it is released. */
+    /** Allocates a specific subnet, which need not be in a pool. Its range is unavailable until it is released. */
     record ClaimSubnet(Requester requester, AddressPlan plan, long nowMillis) implements Command<Subnet> {}
 
-    /** Gives a subnet back of which no address is granted. */
+    /** Releases a subnet that has no allocated addresses. */
     record ReleaseSubnet(Requester requester, Subnet subnet, long nowMillis) implements Command<Subnet> {}
 
-    /** The next address of a granted subnet. */
+    /** Allocates the next free address of an allocated subnet. */
     record RequestAddress(Requester requester, Subnet subnet, long nowMillis) implements Command<Address> {}
 
-    /** This address of a granted subnet. */
+    /** Allocates a specific address of an allocated subnet. */
     record ClaimAddress(Requester requester, Subnet subnet, Address address, long nowMillis)
             implements Command<Address> {}
 
     record ReleaseAddress(Requester requester, Subnet subnet, Address address, long nowMillis)
             implements Command<Address> {}
 
-    /** The next VNI or port. */
+    /** Allocates the next free VNI or port. */
     record RequestNumber(Requester requester, NumberSpace space, long nowMillis) implements Command<Integer> {}
 
-    /** This VNI or port. */
+    /** Allocates a specific VNI or port. */
     record ClaimNumber(Requester requester, NumberSpace space, int number, long nowMillis)
             implements Command<Integer> {}
 

@@ -2,7 +2,10 @@ package io.dunlin.ipam;
 
 import java.util.List;
 
-/** Moves a pool's next-fit cursor past a share of its free numbers. They stay free, and have their turn last. */
+/**
+ * Moves a pool's next-fit cursor past a share of its free numbers. The skipped numbers stay free, but are allocated
+ * last.
+ */
 final class CursorSkip {
     /** Counts are capped, which keeps the arithmetic signed even for an IPv6 /64. */
     private static final long MAX_COUNT = 1L << 32;

@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Subnets of any length of which no two overlap, each with a value. Two subnets overlap only if one holds the other, so the last that begins
- * before a subnet's end tells whether any overlaps it.
+ * A map whose keys are non-overlapping subnets of any size. Two subnets overlap only if one contains the other, so an
+ * overlap test needs to check only the last key that starts at or before the end of the subnet.
  */
 final class DisjointSubnets<V> {
     private final TreeMap<Subnet, V> values = new TreeMap<>();

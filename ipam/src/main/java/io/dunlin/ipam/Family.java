@@ -1,6 +1,6 @@
 package io.dunlin.ipam;
 
-/** IPv4 or IPv6. */
+/** An IP address family. */
 public enum Family {
     IPV4("IPv4", 32),
     IPV6("IPv6", 128);
@@ -13,7 +13,7 @@ public enum Family {
         this.bits = bits;
     }
 
-    /** Of an address: 32 or 128. */
+    /** Returns the number of bits in an address: 32 or 128. */
     public int bits() {
         return bits;
     }

@@ -1,14 +1,14 @@
 package io.dunlin.ipam;
 
-/** The longest run of free cells among cells that are told of in their order. Lengths are unsigned. */
+/** Computes the longest run of free cells in a sequence of cells that is reported in order. Lengths are unsigned. */
 final class FreeRuns {
     private static final long UNKNOWN = -1;
 
-    /** Free cells at the beginning, {@link #UNKNOWN} while all were free. */
+    /** The length of the leading free run, or {@link #UNKNOWN} until a taken cell is reported. */
     private long head = UNKNOWN;
 
     private long longest;
-    /** Free cells at the end of what was told. */
+    /** The length of the trailing free run so far. */
     private long tail;
 
     void free(long count) {
@@ -20,7 +20,9 @@ final class FreeRuns {
         tail = 0;
     }
 
-    /** Cells of which at least one is taken, that begin with {@code first} free ones, and end with {@code last}. */
+    /**
+     * Appends a block with at least one taken cell, given the lengths of its leading, longest and trailing free runs.
+     */
     void mixed(long first, long most, long last) {
         tail += first;
         endRun();

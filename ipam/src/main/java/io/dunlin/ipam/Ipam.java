@@ -11,10 +11,10 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Hands out subnets, addresses, VNIs and ports to any number of threads: an {@link IpamState} behind a lock, with a clock.
+ * A thread-safe allocator of subnets, addresses, VNIs and ports: an {@link IpamState} with a lock and a clock.
  *
- * <p>A lock, as a request takes less time than handing it to another thread would. The listener is called without it, on the thread whose
- * request filled the pool, and may ask in turn.
+ * <p>A lock is used because a request takes less time than a handoff to another thread. The listener is called outside
+ * the lock, on the thread whose request crossed the usage threshold, and may call back into this object.
  */
 public final class Ipam {
     private record Warning(int percent, Usage usage) {}
@@ -23,7 +23,7 @@ public final class Ipam {
     private final IpamState state;
     private final InstantSource clock;
     private final UsageListener listener;
-    /** What the request that holds the lock has to tell. */
+    /** The usage warnings raised by the request that holds the lock. */
     private final List<Warning> warnings;
 
     private Ipam(IpamState state, InstantSource clock, UsageListener listener, List<Warning> warnings) {
@@ -33,7 +33,7 @@ public final class Ipam {
         this.warnings = warnings;
     }
 
-    /** With everything free; refused is what {@link IpamState#of} refuses. */
+    /** Creates an allocator in which everything is free. Rejects the same configurations as {@link IpamState#of}. */
     public static Result<Ipam> open(IpamConfig config, InstantSource clock, UsageListener listener) {
         var warnings = new ArrayList<Warning>();
         return switch (IpamState.of(config, (percent, usage) -> warnings.add(new Warning(percent, usage)))) {
@@ -43,9 +43,9 @@ public final class Ipam {
     }
 
     /**
-     * As it was when {@link #toBytes} was called.
+     * Restores an allocator from the output of {@link #toBytes}.
      *
-     * @throws MalformedStateException as {@link IpamState#read}
+     * @throws MalformedStateException if the bytes are not a valid state; see {@link IpamState#read}
      */
     public static Ipam read(byte[] bytes, InstantSource clock, UsageListener listener) throws MalformedStateException {
         var warnings = new ArrayList<Warning>();
@@ -53,32 +53,32 @@ public final class Ipam {
         return new Ipam(state, clock, listener, warnings);
     }
 
-    /** The next subnet of the pools of that family. */
+    /** Allocates the next free subnet from the pools of an address family. */
     public Result<Subnet> requestSubnet(Requester requester, Family family) {
         return apply(now -> new Command.RequestSubnet(requester, family, now));
     }
 
-    /** A subnet of each family, or none. */
+    /** Allocates one IPv4 and one IPv6 subnet atomically. */
     public Result<SubnetPair> requestSubnetPair(Requester requester) {
         return apply(now -> new Command.RequestSubnetPair(requester, now));
     }
 
-    /** This subnet, in a pool or not; it is out of circulation until it is released. */
+    /** Allocates a specific subnet, which need not be in a pool. Its range is unavailable until it is released. */
     public Result<Subnet> claimSubnet(Requester requester, AddressPlan plan) {
         return apply(now -> new Command.ClaimSubnet(requester, plan, now));
     }
 
-    /** Gives a subnet back of which no address is granted. */
+    /** Releases a subnet that has no allocated addresses. */
     public Result<Subnet> releaseSubnet(Requester requester, Subnet subnet) {
         return apply(now -> new Command.ReleaseSubnet(requester, subnet, now));
     }
 
-    /** The next address of a granted subnet. */
+    /** Allocates the next free address of an allocated subnet. */
     public Result<Address> requestAddress(Requester requester, Subnet subnet) {
         return apply(now -> new Command.RequestAddress(requester, subnet, now));
     }
 
-    /** This address of a granted subnet. */
+    /** Allocates a specific address of an allocated subnet. */
     public Result<Address> claimAddress(Requester requester, Subnet subnet, Address address) {
         return apply(now -> new Command.ClaimAddress(requester, subnet, address, now));
     }
@@ -87,12 +87,12 @@ public final class Ipam {
         return apply(now -> new Command.ReleaseAddress(requester, subnet, address, now));
     }
 
-    /** The next VNI or port. */
+    /** Allocates the next free VNI or port. */
     public Result<Integer> requestNumber(Requester requester, NumberSpace space) {
         return apply(now -> new Command.RequestNumber(requester, space, now));
     }
 
-    /** This VNI or port. */
+    /** Allocates a specific VNI or port. */
     public Result<Integer> claimNumber(Requester requester, NumberSpace space, int number) {
         return apply(now -> new Command.ClaimNumber(requester, space, number, now));
     }
@@ -106,7 +106,7 @@ public final class Ipam {
         Result<T> result;
         lock.lock();
         try {
-            // the clock is read under the lock, so that the log's order is that of its times
+            // read the clock under the lock, so that commands are applied in timestamp order
             result = state.apply(command.apply(clock.millis()));
             due = List.copyOf(warnings);
             warnings.clear();
@@ -117,22 +117,22 @@ public final class Ipam {
         return result;
     }
 
-    /** How the addresses of a granted subnet are handed out; empty: it is not granted. */
+    /** Returns the address plan of a subnet, or empty if the subnet is not allocated. */
     public Optional<AddressPlan> plan(Subnet subnet) {
         return locked(() -> state.plan(subnet));
     }
 
-    /** How full each pool of subnets, VNIs and ports is now. */
+    /** Returns the current usage of every subnet, VNI and port pool. */
     public List<Usage> usage() {
         return locked(() -> state.usage(clock.millis()));
     }
 
-    /** How full a granted subnet is now; empty: it is not granted. */
+    /** Returns the current address usage of a subnet, or empty if the subnet is not allocated. */
     public Optional<Usage> usage(Subnet subnet) {
         return locked(() -> state.usage(subnet, clock.millis()));
     }
 
-    /** All of it, for {@link #read}. */
+    /** Serializes the entire state for {@link #read}. */
     public byte[] toBytes() {
         return locked(state::toBytes);
     }

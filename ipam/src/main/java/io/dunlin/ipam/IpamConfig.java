@@ -8,16 +8,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What there is to hand out, and how. What Docker takes silently, as pools that overlap, {@link #refusal} refuses.
+ * The address pools and the allocation policy. {@link #refusal} rejects some configurations that Docker accepts
+ * silently, such as overlapping pools.
  *
- * @param pools cut into subnets; used in this order, each fully before the next of its family
- * @param exclusions networks in use elsewhere: routes of the host, networks of the data path. No subnet that touches one is granted
- * @param policy which of the free ones is granted: of subnets, addresses, VNIs and ports alike
- * @param quarantine how long what was released is not granted to another, so that it does not meet its old flows; in whole milliseconds, zero
- *     for not at all. Longer than any connection without traffic is kept open somewhere is safe, and keeps more addresses idle
+ * @param pools the pools from which subnets are allocated, in order; each is exhausted before the next one of its
+ *     family is used
+ * @param exclusions networks that are in use elsewhere, such as host routes and underlay networks. No subnet that
+ *     overlaps one is allocated
+ * @param policy how the next free subnet, address, VNI or port is chosen
+ * @param quarantine how long a released value is withheld from other requesters, so that a new holder does not receive
+ *     traffic of old flows. It is used in whole milliseconds, and zero disables it. A value above the longest idle
+ *     connection timeout is safe, but keeps more addresses unavailable
  */
 public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Policy policy, Duration quarantine) {
-    /** Each request looks through them. */
+    /** The maximum number of pools. It is limited because every request scans them. */
     public static final int MAX_POOLS = 256;
 
     public static final int MAX_EXCLUSIONS = 65_536;
@@ -31,22 +35,25 @@ public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Polic
         exclusions = List.copyOf(exclusions);
     }
 
-    /** 10.0.0.0/8 cut into /24, next-fit, a minute of quarantine. */
+    /**
+     * Returns the default configuration: /24 subnets of 10.0.0.0/8, next-fit allocation, and a quarantine of one
+     * minute.
+     */
     public static IpamConfig defaults() {
         return of(AddressPool.DEFAULT);
     }
 
-    /** These pools, next-fit, a minute of quarantine. */
+    /** Returns a configuration with the given pools, next-fit allocation, and a quarantine of one minute. */
     public static IpamConfig of(AddressPool... pools) {
         return new IpamConfig(List.of(pools), List.of(), Policy.NEXT_FIT, DEFAULT_QUARANTINE);
     }
 
-    /** One more pool, like {@code pool("fd00::/8", 64)}. */
+    /** Returns a copy with a pool added, for example {@code pool("fd00::/8", 64)}. */
     public IpamConfig pool(String range, int subnetPrefix) {
         return pool(new AddressPool(Subnet.parse(range), subnetPrefix));
     }
 
-    /** One more pool. */
+    /** Returns a copy with {@code pool} added. */
     public IpamConfig pool(AddressPool pool) {
         var more = new ArrayList<>(pools);
         more.add(pool);
@@ -71,16 +78,19 @@ public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Polic
         return pools.stream().filter(pool -> pool.range().family() == family).toList();
     }
 
-    /** Why this cannot be; empty: it can. Pools that exclusions leave empty are found when they are opened. */
+    /**
+     * Returns the reason why this configuration is invalid, or empty if it is valid. A pool that several exclusions
+     * together leave empty is detected only when the allocator is created.
+     */
     public Optional<Refusal> refusal() {
         if (pools.isEmpty() || pools.size() > MAX_POOLS) {
-            return invalid(pools.size() + " address pools: allowed are 1 to " + MAX_POOLS);
+            return invalid(pools.size() + " address pools: expected 1 to " + MAX_POOLS);
         }
         if (exclusions.size() > MAX_EXCLUSIONS) {
-            return invalid(exclusions.size() + " excluded networks: allowed are 0 to " + MAX_EXCLUSIONS);
+            return invalid(exclusions.size() + " excluded networks: expected 0 to " + MAX_EXCLUSIONS);
         }
         if (quarantine.isNegative() || quarantine.compareTo(MAX_QUARANTINE) > 0) {
-            return invalid("quarantine of " + quarantine + ": allowed are 0 to " + MAX_QUARANTINE);
+            return invalid("invalid quarantine of " + quarantine + ": expected 0 to " + MAX_QUARANTINE);
         }
         for (int i = 0; i < pools.size(); i++) {
             Optional<Refusal> refusal = refusal(pools.get(i));
@@ -104,28 +114,28 @@ public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Polic
             return special;
         }
         if (range.prefix() > longest) {
-            return invalid("pool " + range + " is a single address: it cannot be cut into subnets");
+            return invalid("pool " + range + " is a single address: it cannot be divided into subnets");
         }
         if (prefix < shortest) {
-            return invalid("mask length " + prefix + " of pool " + range + " is too short: allowed are " + shortest
+            return invalid("mask length " + prefix + " of pool " + range + " is too short: expected " + shortest
                     + " to " + longest);
         }
         if (prefix > longest) {
             return invalid("mask length " + prefix + " of pool " + range
-                    + " leaves no usable address beside the gateway: allowed are " + shortest + " to " + longest);
+                    + " leaves no usable address besides the gateway: expected " + shortest + " to " + longest);
         }
         if (prefix < range.prefix()) {
-            return invalid("a /" + prefix + " subnet is larger than its pool " + range + ": allowed are "
+            return invalid("a /" + prefix + " subnet is larger than its pool " + range + ": expected a mask length of "
                     + Math.max(shortest, range.prefix()) + " to " + longest);
         }
         if (pool.bits() > AddressPool.MAX_BITS) {
             return invalid(
-                    "pool " + pool + " has 2^" + pool.bits() + " subnets: allowed are 2^" + AddressPool.MAX_BITS);
+                    "pool " + pool + " has 2^" + pool.bits() + " subnets: the maximum is 2^" + AddressPool.MAX_BITS);
         }
         return exclusions.stream()
                 .filter(exclusion -> exclusion.contains(range))
                 .findFirst()
-                .map(exclusion -> new Overlaps(range, exclusion, "and is all part of the excluded network"));
+                .map(exclusion -> new Overlaps(range, exclusion, "and lies entirely within the excluded network"));
     }
 
     private static Optional<Refusal> overlap(AddressPool pool, AddressPool earlier) {
@@ -141,8 +151,8 @@ public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Polic
             for (AddressPool pool : pools(family)) {
                 sum += pool.size();
                 if (sum > most) {
-                    return invalid(
-                            "all " + family + " pools together have " + sum + " subnets or more: allowed are " + most);
+                    return invalid("all " + family + " pools together have " + sum + " subnets or more: the maximum is "
+                            + most);
                 }
             }
         }

@@ -27,17 +27,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds which subnet, address, VNI and port: a state machine. What {@link #apply} answers depends on the commands before it and nothing
- * else, so replicas that apply one log agree, and their {@link #toBytes bytes} are equal. For one thread at a time; {@link Ipam} is for more.
+ * A deterministic state machine that records the holder of each subnet, address, VNI and port. The result of
+ * {@link #apply} depends only on the preceding commands, so replicas that apply the same log agree and have identical
+ * {@linkplain #toBytes serialized forms}. Not thread-safe; use {@link Ipam} for concurrent access.
  */
 public final class IpamState {
     private final IpamConfig config;
     private final UsageListener listener;
     private final Map<Family, SubnetPools> subnets = new EnumMap<>(Family.class);
-    /** Of granted subnets; one that nobody has asked for an address has none yet. */
+    /** The address pools of allocated subnets, created when an address is first requested. */
     private final TreeMap<Subnet, SubnetAddresses> addresses = new TreeMap<>();
 
-    /** Where the gateway is in subnets of so many bits whose plan names none: one for all of them. */
+    /**
+     * The default gateway reservation for each number of host bits, shared by all subnets whose plan names no gateway.
+     */
     private final Map<Integer, CellTree> gateways = new HashMap<>();
 
     private final Map<NumberSpace, ValuePool<Integer>> numbers = new EnumMap<>(NumberSpace.class);
@@ -77,7 +80,10 @@ public final class IpamState {
         }
     }
 
-    /** With everything free; refused is what {@link IpamConfig#refusal} says, and a pool that its exclusions leave empty. */
+    /**
+     * Creates a state in which everything is free. Fails if {@link IpamConfig#refusal} rejects the configuration, or if
+     * the exclusions leave a pool empty.
+     */
     public static Result<IpamState> of(IpamConfig config, UsageListener listener) {
         Optional<Refusal> refusal = config.refusal();
         if (refusal.isPresent()) {
@@ -94,15 +100,15 @@ public final class IpamState {
     }
 
     /**
-     * Reads what {@link #toBytes} gave, of this version or an earlier one.
+     * Deserializes the output of {@link #toBytes} from this version or an earlier one.
      *
-     * @throws MalformedStateException if these bytes are nothing of the kind, and why
+     * @throws MalformedStateException if the bytes are not a valid state
      */
     public static IpamState read(byte[] bytes, UsageListener listener) throws MalformedStateException {
         return StateFormat.decode(bytes, listener);
     }
 
-    /** All of it, in a format that later versions read. Equal states give equal bytes. */
+    /** Serializes the entire state in a format that later versions can read. Equal states produce equal bytes. */
     public byte[] toBytes() {
         return StateFormat.encode(this);
     }
@@ -111,8 +117,8 @@ public final class IpamState {
         return config;
     }
 
-    /** Does what the command says, or nothing. */
-    @SuppressWarnings("unchecked") // each command's case gives what it declares
+    /** Applies a command atomically: it either succeeds completely or has no effect. */
+    @SuppressWarnings("unchecked") // each case returns the result type that its command declares
     public <T> Result<T> apply(Command<T> command) {
         return (Result<T>)
                 switch (command) {
@@ -222,7 +228,7 @@ public final class IpamState {
     private Result<Integer> apply(ClaimNumber claim) {
         NumberSpace space = claim.space();
         if (claim.number() < 1 || claim.number() > space.max()) {
-            return Invalid.because(space + " " + claim.number() + " is out of range: allowed are 1 to " + space.max());
+            return Invalid.because(space + " " + claim.number() + " is out of range: expected 1 to " + space.max());
         }
         ValuePool<Integer> pool = numbers(space);
         Result<Integer> result = pool.claim(claim.number(), claim.requester(), claim.nowMillis());
@@ -251,7 +257,7 @@ public final class IpamState {
     }
 
     private static Refusal notGranted(Subnet subnet) {
-        return new Invalid(subnet + " is no granted subnet");
+        return new Invalid(subnet + " is not an allocated subnet");
     }
 
     SubnetAddresses newAddresses(AddressPlan plan) {
@@ -266,13 +272,13 @@ public final class IpamState {
     }
 
     /**
-     * Passes over a share of the free values in every pool: the subnets, VNIs and ports, and the addresses of the given
-     * subnets. They stay free and can be claimed, but {@link Policy#NEXT_FIT} grants them last. Use this on a state that was
-     * restored from an old copy, whose next values may have been granted since. It has no effect under
+     * Skips a share of the free values in every pool: the subnets, VNIs and ports, and the addresses of the given
+     * subnets. Skipped values stay free and can be claimed, but {@link Policy#NEXT_FIT} allocates them last. Use this
+     * on a state restored from an old backup, whose next values may have been allocated since. It has no effect under
      * {@link Policy#LOWEST_FIRST}.
      *
-     * @param percent of the free values of each pool, from 0 to 99
-     * @param granted the subnets whose addresses are concerned; those that are not granted are ignored
+     * @param percent the percentage of each pool's free values to skip, from 0 to 99
+     * @param granted the subnets whose addresses are skipped; subnets that are not allocated are ignored
      */
     public void skip(int percent, Collection<Subnet> granted) {
         if (percent < 0 || percent > 99) {
@@ -288,7 +294,7 @@ public final class IpamState {
         }
     }
 
-    /** How the addresses of a granted subnet are handed out; empty: it is not granted. */
+    /** Returns the address plan of a subnet, or empty if the subnet is not allocated. */
     public Optional<AddressPlan> plan(Subnet subnet) {
         SubnetAddresses known = addresses.get(subnet);
         if (known != null) {
@@ -297,7 +303,7 @@ public final class IpamState {
         return pools(subnet.family()).isGranted(subnet) ? Optional.of(AddressPlan.of(subnet)) : Optional.empty();
     }
 
-    /** How full each pool of subnets, VNIs and ports is, as of the last command. */
+    /** Returns the usage of every subnet, VNI and port pool as of the last command. */
     public List<Usage> usage() {
         var usage = new ArrayList<Usage>();
         subnets.values().forEach(pools -> usage.addAll(pools.pool().usage()));
@@ -306,8 +312,8 @@ public final class IpamState {
     }
 
     /**
-     * How full each pool is at that time: quarantines that are over by then are ended, as a command would. So replicas that ask this do so at the same place
-     * of their log, or ask {@link #usage()}.
+     * Returns the usage of every pool at the given time. Like a command, this call expires quarantines and thus changes
+     * the state. Replicas must therefore call it at the same log position, or use {@link #usage()} instead.
      */
     public List<Usage> usage(long nowMillis) {
         subnets.values().forEach(pools -> pools.pool().numbers().tick(nowMillis));
@@ -315,7 +321,10 @@ public final class IpamState {
         return usage();
     }
 
-    /** How full a granted subnet is at that time, as {@link #usage(long)}; empty: it is not granted. */
+    /**
+     * Returns the address usage of a subnet at the given time, or empty if the subnet is not allocated. Expires
+     * quarantines as {@link #usage(long)} does.
+     */
     public Optional<Usage> usage(Subnet subnet, long nowMillis) {
         SubnetAddresses used = addresses.get(subnet);
         if (used != null) {
@@ -324,7 +333,7 @@ public final class IpamState {
         return usage(subnet);
     }
 
-    /** How full a granted subnet is, as of the last command for it; empty: it is not granted. */
+    /** Returns the address usage of a subnet as of its last command, or empty if the subnet is not allocated. */
     public Optional<Usage> usage(Subnet subnet) {
         return plan(subnet)
                 .map(plan -> addresses.getOrDefault(subnet, newAddresses(plan)))
@@ -332,8 +341,9 @@ public final class IpamState {
     }
 
     /**
-     * The latest time that a command carried, in milliseconds by its clock; {@link Long#MIN_VALUE} if none did. If a stored state goes on by a clock that continues from
-     * here, what was in quarantine has the rest of it before it, and its last holder may still have it back.
+     * Returns the latest command timestamp in milliseconds, or {@link Long#MIN_VALUE} if there has been no command. If
+     * the clock of a restored state resumes from this value, quarantined values serve their remaining time, and their
+     * last holders can still reclaim them.
      */
     public long latestMillis() {
         var pools = new ArrayList<ValuePool<?>>(numbers.values());
@@ -353,7 +363,7 @@ public final class IpamState {
         return Objects.requireNonNull(numbers.get(space));
     }
 
-    /** The subnets of which addresses were asked for, in their order. */
+    /** Returns the address pools that have been created, in subnet order. */
     SequencedCollection<SubnetAddresses> addresses() {
         return addresses.sequencedValues();
     }

@@ -1,9 +1,10 @@
 package io.dunlin.ipam;
 
 /**
- * A MAC address, derived from an address: locally administered, unicast. Two IPv6 addresses that end in the same four bytes share one.
+ * A locally administered unicast MAC address that is derived from an IP address. Two IPv6 addresses with the same last
+ * four bytes have the same MAC address.
  *
- * @param bits 48
+ * @param bits the address, in the low 48 bits
  */
 public record Mac(long bits) {
     static final long LOCAL_PREFIX = 0x0242_0000_0000L;

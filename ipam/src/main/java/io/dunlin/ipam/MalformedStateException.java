@@ -1,6 +1,6 @@
 package io.dunlin.ipam;
 
-/** Bytes that are no state of an {@link IpamState}, and why. */
+/** Thrown when bytes are not a valid serialized {@link IpamState}. */
 public final class MalformedStateException extends Exception {
     private static final long serialVersionUID = 1;
 

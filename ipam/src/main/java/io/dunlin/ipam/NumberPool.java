@@ -5,28 +5,29 @@ import static io.dunlin.ipam.StateFormat.check;
 import java.util.List;
 
 /**
- * Numbers, each granted to one requester at a time: what pools of subnets, addresses, VNIs and ports have in common. For one thread; time comes
- * in with each request.
+ * Allocates numbers, each to at most one requester at a time. This is the common core of the subnet, address, VNI and
+ * port pools. Not thread-safe. The current time is passed in with each request.
  *
- * <p>A number is free, granted, in quarantine, or kept free. All but the free ones are <em>taken</em>, in one tree; what exactly a taken one is, is
- * seen in trees of its own that are empty where there is no such number. So a full pool without names costs two bits for each 64 parts that
- * are not full, and no search asks more than one tree. Numbers are unsigned, and {@link CellTree#MAX_CELL} at most.
+ * <p>A number is free, allocated, quarantined or reserved. One tree marks every number that is not free as
+ * <em>taken</em>. Separate trees, empty when unused, distinguish the kinds of taken numbers. A full pool of anonymous
+ * allocations therefore needs almost no memory, and a search consults only one tree. Numbers are unsigned and at most
+ * {@link CellTree#MAX_CELL}.
  */
 final class NumberPool {
-    /** What became of a request, with the number it is about. */
+    /** The result of a request, and the number that it refers to. */
     record Outcome(Kind kind, long number) {}
 
     enum Kind {
         GRANTED,
-        /** It was the requester's already. */
+        /** The requester already held the number. */
         HELD,
         EXHAUSTED,
-        /** No room for another requester's name. */
+        /** The index cannot store another requester's name. */
         INDEX_FULL,
         TAKEN,
         RESERVED,
         IN_QUARANTINE,
-        /** The number is what the requester holds instead. */
+        /** The requester holds a different number, which the outcome contains. */
         HOLDS_ANOTHER,
         NOT_HELD,
         RELEASED
@@ -40,9 +41,11 @@ final class NumberPool {
     private final RequesterIndex index;
 
     /**
-     * @param bits of the largest number
-     * @param segments in the order in which they are used; other numbers are granted only to who asks for them by name
-     * @param reserved numbers that are kept free for ever. It is read alone, so pools may share one
+     * Creates a pool in which nothing is allocated.
+     *
+     * @param bits the number of bits in the largest number
+     * @param segments the ranges for dynamic allocation, in order of use; other numbers can only be claimed explicitly
+     * @param reserved the numbers that are never allocated. The tree is only read, so pools may share it
      */
     NumberPool(int bits, List<Segment> segments, CellTree reserved, Policy policy, long quarantineMillis) {
         this.policy = policy;
@@ -57,7 +60,10 @@ final class NumberPool {
         this.index = new RequesterIndex(bits);
     }
 
-    /** The next free number, or what the requester holds or held last. */
+    /**
+     * Allocates the next free number. A named requester instead gets the number that it holds, or its last number if
+     * that is still quarantined.
+     */
     Outcome request(Requester requester, long nowMillis) {
         tick(nowMillis);
         byte[] name = requester.utf8();
@@ -104,7 +110,10 @@ final class NumberPool {
         return CellTree.NONE;
     }
 
-    /** The next free number that has not had its turn, in a round through all segments; {@link CellTree#NONE} if the round is over. */
+    /**
+     * Returns the next free number in the current next-fit round through all segments, or {@link CellTree#NONE} if the
+     * round is complete.
+     */
     private long nextOfRound() {
         for (Segment segment : segments) {
             boolean isOpen = segment.hasFree() && !segment.isThrough();
@@ -135,7 +144,7 @@ final class NumberPool {
         return new Outcome(Kind.GRANTED, number);
     }
 
-    /** This number and no other. */
+    /** Allocates a specific number. */
     Outcome claim(long number, Requester requester, long nowMillis) {
         tick(nowMillis);
         byte[] name = requester.utf8();
@@ -165,7 +174,7 @@ final class NumberPool {
         return quarantine.contains(number) ? Kind.IN_QUARANTINE : Kind.TAKEN;
     }
 
-    /** Puts a number into quarantine, if the requester holds it. */
+    /** Releases a number into quarantine, if the requester holds it. */
     Outcome release(long number, Requester requester, long nowMillis) {
         tick(nowMillis);
         if (!isHeld(number, requester)) {
@@ -188,12 +197,12 @@ final class NumberPool {
                 : index.find(requester.utf8()) == number;
     }
 
-    /** What a requester with a name holds, or {@link CellTree#NONE}. */
+    /** Returns the number that a named requester holds, or {@link CellTree#NONE}. */
     long heldBy(Requester requester) {
         return requester.isAnonymous() ? CellTree.NONE : index.find(requester.utf8());
     }
 
-    /** Ends the quarantines whose time is over. */
+    /** Frees the numbers whose quarantine has expired. */
     void tick(long nowMillis) {
         for (var rest = quarantine.next(nowMillis); rest != null; rest = quarantine.next(nowMillis)) {
             freeRange(rest.first, rest.last);
@@ -216,7 +225,7 @@ final class NumberPool {
         return reserved.isTaken(number);
     }
 
-    /** Whether all of them were granted, and to no requester with a name. */
+    /** Returns whether every number in the range is allocated anonymously. */
     boolean isGrantedToNobody(long first, long last) {
         return taken.nextFree(first, last) == CellTree.NONE
                 && reserved.count(first, last) == 0
@@ -224,7 +233,7 @@ final class NumberPool {
                 && index.count(first, last) == 0;
     }
 
-    /** Grants free numbers to nobody in particular, who answers for them until {@link #freeRange}. */
+    /** Allocates a range of free numbers anonymously. The caller must release them with {@link #freeRange}. */
     void takeRange(long first, long last) {
         taken.take(first, last);
         use(first, last);
@@ -243,7 +252,7 @@ final class NumberPool {
         }
     }
 
-    /** Whether a request of this requester would be granted. */
+    /** Returns whether a request by {@code requester} would succeed. */
     boolean canGrant(Requester requester, long nowMillis) {
         tick(nowMillis);
         byte[] name = requester.utf8();
@@ -262,7 +271,7 @@ final class NumberPool {
         return segments;
     }
 
-    /** Of a segment's numbers, those in quarantine. */
+    /** Returns how many numbers of a segment are in quarantine. */
     long inQuarantine(Segment segment) {
         return quarantine.count(segment.first(), segment.last());
     }
@@ -275,7 +284,7 @@ final class NumberPool {
         return quarantine.millis();
     }
 
-    /** How many are granted, of all segments and outside of them. */
+    /** Returns how many numbers are allocated, both inside and outside the segments. */
     long granted() {
         return all(taken) - all(reserved) - all(quarantine.cells());
     }
@@ -297,17 +306,18 @@ final class NumberPool {
     }
 
     /**
-     * Takes what was read, of which {@link Quarantine quarantines} and requesters are then told.
+     * Restores the taken numbers and the cursors during deserialization. {@linkplain Quarantine Quarantine} entries and
+     * requesters are restored afterwards.
      *
-     * @param first the lowest number that can be taken
-     * @param last the highest
-     * @throws IllegalArgumentException if other numbers are taken, or some that are kept free are not
+     * @param first the lowest number that may be taken
+     * @param last the highest number that may be taken
+     * @throws IllegalArgumentException if a number outside that range is taken, or a reserved number is free
      */
     void restore(CellTree read, long[] cursors, long first, long last) {
         boolean isWithin = read.nextTaken(last + 1) == CellTree.NONE && (first == 0 || read.count(0, first - 1) == 0);
-        check(isWithin, "numbers are taken that are not in the pool");
-        reserved.takenRuns((begin, end) ->
-                check(read.nextFree(begin, end) == CellTree.NONE, "a number is free that is to be kept free"));
+        check(isWithin, "numbers outside the pool are taken");
+        reserved.takenRuns(
+                (begin, end) -> check(read.nextFree(begin, end) == CellTree.NONE, "a reserved number is free"));
         taken = read;
         for (int i = 0; i < cursors.length; i++) {
             Segment segment = segments.get(i);
@@ -316,23 +326,33 @@ final class NumberPool {
         }
     }
 
-    /** @throws IllegalArgumentException if one of the numbers is not granted, or the order of time is broken */
+    /**
+     * Restores a quarantine entry.
+     *
+     * @throws IllegalArgumentException if one of its numbers is not allocated, or the entries are not in chronological
+     *     order
+     */
     void restore(Quarantine.Rest rest) {
         boolean isRange = Long.compareUnsigned(rest.first, rest.last) <= 0
                 && (rest.first == rest.last || rest.requester.isAnonymous());
-        check(isRange, "a quarantine of no numbers");
+        check(isRange, "a quarantine entry has an invalid range");
         boolean isGranted = taken.nextFree(rest.first, rest.last) == CellTree.NONE
                 && reserved.count(rest.first, rest.last) == 0
                 && quarantine.count(rest.first, rest.last) == 0;
-        check(isGranted, "a quarantine of what was not granted");
+        check(isGranted, "a quarantined number is not allocated");
         quarantine.restore(rest);
     }
 
-    /** @throws IllegalArgumentException if the number is not granted, or either is of another holding */
+    /**
+     * Restores the holder of a number.
+     *
+     * @throws IllegalArgumentException if the number is not allocated or already has a holder, or the requester already
+     *     holds a number
+     */
     void restore(long number, Requester requester) {
         byte[] name = requester.utf8();
-        check(isHeld(number, Requester.ANONYMOUS), "a requester of what is not granted");
-        check(!requester.isAnonymous() && index.find(name) == CellTree.NONE, "a requester that holds two");
+        check(isHeld(number, Requester.ANONYMOUS), "a requester holds a number that is not allocated");
+        check(!requester.isAnonymous() && index.find(name) == CellTree.NONE, "a requester holds more than one number");
         index.put(name, number);
     }
 }

@@ -1,8 +1,8 @@
 package io.dunlin.ipam;
 
-/** Numbers that are handed out as addresses are. */
+/** The kinds of numbers that are allocated in the same way as addresses. */
 public enum NumberSpace {
-    /** VXLAN network identifiers: granted from 4096 up, those below to who asks for them by name. */
+    /** VXLAN network identifiers. Dynamic allocation starts at 4096; lower values can only be claimed explicitly. */
     VNI("VNI", 4096, (1 << 24) - 1, (1 << 24) - 1),
     TCP_PORT("TCP port", 30_000, 32_767, 65_535),
     UDP_PORT("UDP port", 30_000, 32_767, 65_535),
@@ -20,17 +20,17 @@ public enum NumberSpace {
         this.max = max;
     }
 
-    /** The first that is granted to who does not ask for one by name. */
+    /** Returns the first number of the range for dynamic allocation. */
     public int first() {
         return first;
     }
 
-    /** The last that is granted to who does not ask for one by name. */
+    /** Returns the last number of the range for dynamic allocation. */
     public int last() {
         return last;
     }
 
-    /** The largest there is; the smallest is 1. */
+    /** Returns the largest valid number. The smallest is 1. */
     public int max() {
         return max;
     }

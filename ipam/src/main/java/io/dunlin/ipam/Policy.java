@@ -1,13 +1,16 @@
 package io.dunlin.ipam;
 
-/** Which of the free numbers of a pool is granted. */
+/** The strategy for choosing among the free values of a pool. */
 public enum Policy {
     /**
-     * The one after the last that was granted, through all pools and round again, as Docker does: what was released comes again only after all
-     * others had their turn. Numbers that were asked for by name do not count.
+     * Allocates the next free value after the previous allocation, wrapping around after the last pool, as Docker does.
+     * A released value is reused only after all others have been tried. Explicit claims do not move the cursor.
      */
     NEXT_FIT(0),
-    /** The lowest: grants stay together, and what was released comes again at once, after its quarantine. */
+    /**
+     * Allocates the lowest free value. Allocations stay compact, and a released value is reused as soon as its
+     * quarantine ends.
+     */
     LOWEST_FIRST(1);
 
     private final int number;
@@ -16,7 +19,7 @@ public enum Policy {
         this.number = number;
     }
 
-    /** What it is called in a state that is stored. */
+    /** Returns the number that identifies this policy in the serialized state. */
     int number() {
         return number;
     }

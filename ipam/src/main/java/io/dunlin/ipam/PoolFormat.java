@@ -8,16 +8,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * What of a {@link NumberPool} changes, as bytes.
- *
+ * The serialized form of the mutable state of a {@link NumberPool}. Sizes are in bytes.
  * <pre>
- * each segment: cursor (8), one behind its last number if it has had its turn and others have not
- * latest time (8)
- * taken numbers: the root of the tree, see below
- * in quarantine: count (4), each: first (8) │ last (8) │ until (8) │ requester
- * requesters: count (4), each in the order of their numbers: number (8) │ requester
- *
- * a node: bits of full parts (8) │ bits of mixed parts (8) │ each mixed part: a node, or the bits (8) of its 64 numbers
+ * per segment: cursor (8), which is one past its last number if the current round has passed the segment
+ * latest timestamp (8)
+ * taken numbers: the root node of the tree, see below
+ * quarantine: count (4), each: first (8) │ last (8) │ expiry (8) │ requester
+ * requesters: count (4), each in number order: number (8) │ requester
+ * node: mask of full parts (8) │ mask of mixed parts (8) │ per mixed part: a node, or a bitmap (8) of its 64 numbers
  * </pre>
  */
 final class PoolFormat {
@@ -44,7 +42,7 @@ final class PoolFormat {
         pool.index().writeTo(out);
     }
 
-    /** As deep as the tree, which has 10 levels at most. */
+    /** Writes a node recursively. The tree has at most 10 levels. */
     private static void write(CellNode node, DataOutputStream out) throws IOException {
         out.writeLong(node.full);
         out.writeLong(node.mixed);
@@ -63,17 +61,18 @@ final class PoolFormat {
     }
 
     /**
-     * Into a pool of which nothing is granted yet.
+     * Reads the state into a pool in which nothing is allocated yet.
      *
-     * @param first the lowest number that can be taken
-     * @param last the highest, unsigned; all below {@code first} if there is none
-     * @throws IllegalArgumentException or {@link java.nio.BufferUnderflowException}
+     * @param first the lowest number that may be taken
+     * @param last the highest number that may be taken, unsigned; one below {@code first} if the pool is empty
+     * @throws IllegalArgumentException if the state is inconsistent
+     * @throws java.nio.BufferUnderflowException if the input is truncated
      */
     static void read(NumberPool pool, long first, long last, ByteBuffer in) {
         var cursors = new long[pool.segments().size()];
         for (int i = 0; i < cursors.length; i++) {
             cursors[i] = in.getLong();
-            check(pool.segments().get(i).isCursor(cursors[i]), "a cursor at " + cursors[i]);
+            check(pool.segments().get(i).isCursor(cursors[i]), "invalid cursor " + cursors[i]);
         }
         pool.quarantine().restoreTime(in.getLong());
         pool.restore(CellTree.of(readBranch(pool.taken().root().shift(), in)), cursors, first, last);
@@ -85,7 +84,7 @@ final class PoolFormat {
         long before = 0;
         for (int i = 0; i < holdings; i++) {
             long number = in.getLong();
-            check(i == 0 || Long.compareUnsigned(before, number) < 0, "a number out of order: " + number);
+            check(i == 0 || Long.compareUnsigned(before, number) < 0, "number is out of order: " + number);
             pool.restore(number, StateFormat.readRequester(in));
             before = number;
         }
@@ -95,12 +94,14 @@ final class PoolFormat {
         var branch = new CellBranch(shift);
         long full = in.getLong();
         long mixed = in.getLong();
-        check((full & mixed) == 0, "a part both full and mixed");
+        check((full & mixed) == 0, "a part is marked both full and mixed");
         var nodes = new CellNode[Long.bitCount(mixed)];
         for (int i = 0; i < nodes.length; i++) {
             int below = shift - CellNode.PART_BITS;
             nodes[i] = below == CellNode.PART_BITS ? readLeaf(in) : readBranch(below, in);
-            check(nodes[i].full != -1 && (nodes[i].full | nodes[i].mixed) != 0, "a mixed part that is not");
+            check(
+                    nodes[i].full != -1 && (nodes[i].full | nodes[i].mixed) != 0,
+                    "a part marked as mixed is entirely free or taken");
         }
         branch.restore(full, mixed, nodes);
         return branch;
@@ -109,11 +110,11 @@ final class PoolFormat {
     private static CellLeaf readLeaf(ByteBuffer in) {
         long full = in.getLong();
         long mixed = in.getLong();
-        check((full & mixed) == 0, "a part both full and mixed");
+        check((full & mixed) == 0, "a part is marked both full and mixed");
         var words = new long[Long.bitCount(mixed)];
         for (int i = 0; i < words.length; i++) {
             words[i] = in.getLong();
-            check(words[i] != 0 && words[i] != -1, "a mixed part that is not");
+            check(words[i] != 0 && words[i] != -1, "a part marked as mixed is entirely free or taken");
         }
         var leaf = new CellLeaf();
         leaf.restore(full, mixed, words);

@@ -7,11 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cells that were released and wait, first in, first out, as all wait equally long. Whoever released one by name may have it back: the old flows
- * that a new holder must not meet are its own.
+ * Holds released cells until their quarantine expires. All cells wait equally long, so they form a FIFO queue. A named
+ * requester may reclaim the cell that it released, because any lingering flows to that cell are its own.
  */
 final class Quarantine {
-    /** Cells that were released at one time; more than one only of anonymous requesters. */
+    /** A range of cells released at the same time. Only anonymous entries span more than one cell. */
     static final class Rest {
         final long first;
         long last;
@@ -28,15 +28,22 @@ final class Quarantine {
     }
 
     private final long millis;
-    /** The last one is not over: the next may join it. */
-    private final ArrayDeque<Rest> rests = new ArrayDeque<>(1); // there are many pools in which nothing waits
+    /**
+     * The entries in expiry order. The last entry is never a reclaimed one, so the next entry may be merged into it.
+     */
+    // small initial capacity, because most pools have an empty quarantine
+    private final ArrayDeque<Rest> rests = new ArrayDeque<>(1);
 
     private final Map<Requester, Rest> ofRequester = new HashMap<>(1);
     private final CellTree cells;
-    /** The latest time that was told: it does not go back. */
+    /** The latest timestamp seen, in milliseconds. It never decreases. */
     private long nowMillis = Long.MIN_VALUE;
 
-    /** @param millis how long cells wait; 0: not at all */
+    /**
+     * Creates an empty quarantine.
+     *
+     * @param millis the quarantine period in milliseconds, or 0 for none
+     */
     Quarantine(int bits, long millis) {
         this.millis = millis;
         this.cells = new CellTree(bits);
@@ -62,13 +69,15 @@ final class Quarantine {
         return cells.count(first, last);
     }
 
-    /** The cell that the requester released last, while it waits, or {@link CellTree#NONE}. */
+    /**
+     * Returns the cell that the requester released last if it is still quarantined, or otherwise {@link CellTree#NONE}.
+     */
     long of(Requester requester) {
         Rest rest = ofRequester.get(requester);
         return rest == null ? CellTree.NONE : rest.first;
     }
 
-    /** Lets the time go on to {@code now}, and gives the next cells whose time is over; null: no more. */
+    /** Advances the time to {@code now}, and removes and returns the next expired entry, or null if there is none. */
     @Nullable
     Rest next(long now) {
         nowMillis = Math.max(nowMillis, now);
@@ -88,7 +97,7 @@ final class Quarantine {
         add(new Rest(cell, cell, until, requester));
     }
 
-    /** As the last. */
+    /** Appends an entry, merging it into the previous one if possible. */
     void add(Rest rest) {
         cells.take(rest.first, rest.last);
         Rest before = rests.peekLast();
@@ -109,7 +118,7 @@ final class Quarantine {
         rests.add(rest);
     }
 
-    /** Gives a requester back what it released last. */
+    /** Removes the cell that the requester released last from quarantine, so that the requester can reclaim it. */
     void takeBack(Requester requester) {
         Rest rest = ofRequester.remove(requester);
         if (rest != null) {
@@ -121,28 +130,32 @@ final class Quarantine {
         }
     }
 
-    /** All that wait, the first to be free first. */
+    /** Returns the pending entries in expiry order. */
     List<Rest> rests() {
         return rests.stream().filter(rest -> !rest.isOver).toList();
     }
 
-    /** For a quarantine that is read, before its rests. */
+    /** Sets the time during deserialization, before the entries are restored. */
     void restoreTime(long now) {
         nowMillis = now;
     }
 
-    /** @throws IllegalArgumentException if it could not have been put behind those that are there */
+    /**
+     * Appends an entry during deserialization.
+     *
+     * @throws IllegalArgumentException if the entry cannot validly follow the existing ones
+     */
     void restore(Rest rest) {
         Rest before = rests.peekLast();
         boolean isInOrder = millis > 0
                 && rest.untilMillis > nowMillis
                 && (before == null || before.untilMillis <= rest.untilMillis)
                 && !ofRequester.containsKey(rest.requester);
-        StateFormat.check(isInOrder, "a quarantine out of order");
+        StateFormat.check(isInOrder, "a quarantine entry is out of order");
         cells.take(rest.first, rest.last);
         if (!rest.requester.isAnonymous()) {
             ofRequester.put(rest.requester, rest);
         }
-        rests.add(rest); // not joined to the one before: a requester's earlier rest is anonymous too, and stayed apart
+        rests.add(rest); // not merged: a requester's earlier entry also becomes anonymous, but stays separate
     }
 }

@@ -1,29 +1,29 @@
 package io.dunlin.ipam;
 
-/** Why a request was refused. */
+/** The reason why a request was refused. */
 public sealed interface Refusal {
-    /** One line for people. */
+    /** Returns a one-line, human-readable description. */
     String message();
 
     /**
-     * Nothing is free.
+     * The pool has no free values.
      *
-     * @param pool what was asked for something
-     * @param size how many it has, unsigned
-     * @param used how many of them are granted or in quarantine, unsigned
+     * @param pool the name of the pool
+     * @param size the number of values in the pool, unsigned
+     * @param used the number of values that are allocated or in quarantine, unsigned
      */
     record Exhausted(String pool, long size, long used) implements Refusal {
         @Override
         public String message() {
             return pool + " is exhausted: " + Long.toUnsignedString(used) + " of " + Long.toUnsignedString(size)
-                    + " are granted or in quarantine";
+                    + " are allocated or in quarantine";
         }
     }
 
     /**
-     * Two ranges that must have no address in common have some.
+     * Two ranges that must be disjoint overlap.
      *
-     * @param with what is there: a granted subnet, a pool, a network of the host
+     * @param with the existing range: an allocated subnet, a pool, or a network of the host
      */
     record Overlaps(Subnet wanted, Subnet with, String what) implements Refusal {
         @Override
@@ -32,23 +32,23 @@ public sealed interface Refusal {
         }
     }
 
-    /** The very number or address that was asked for is granted to someone else. */
+    /** The requested number or address is allocated to another requester. */
     record Taken(String wanted) implements Refusal {
         @Override
         public String message() {
-            return wanted + " is granted to another requester";
+            return wanted + " is allocated to another requester";
         }
     }
 
-    /** It is kept free for a purpose: a network's own address, its broadcast address, its gateway. */
+    /** The requested value is reserved, for example as the network, broadcast or gateway address. */
     record Reserved(String wanted, String pool) implements Refusal {
         @Override
         public String message() {
-            return wanted + " is kept free in " + pool;
+            return wanted + " is reserved in " + pool;
         }
     }
 
-    /** It was released by someone else a short time ago. */
+    /** The requested value was recently released by another requester, and is still in quarantine. */
     record InQuarantine(String wanted, long quarantineMillis) implements Refusal {
         @Override
         public String message() {
@@ -56,15 +56,16 @@ public sealed interface Refusal {
         }
     }
 
-    /** The requester asks by name for another than it holds: it has to release that first. */
+    /** The requester claimed a value while holding a different one, which it must release first. */
     record HoldsAnother(Requester requester, String holds, String wanted) implements Refusal {
         @Override
         public String message() {
-            return requester + " holds " + holds + " and asks for " + wanted + ": it has to release the first";
+            return requester + " already holds " + holds + " and cannot claim " + wanted
+                    + ": release the current one first";
         }
     }
 
-    /** What is to be released or used was not granted, or to someone else. */
+    /** The value to release or use is not allocated to this requester. */
     record NotHeld(Requester requester, String what) implements Refusal {
         @Override
         public String message() {
@@ -72,15 +73,16 @@ public sealed interface Refusal {
         }
     }
 
-    /** A subnet of which addresses are granted cannot be released. */
+    /** The subnet cannot be released, because some of its addresses are still allocated. */
     record InUse(Subnet subnet, long granted) implements Refusal {
         @Override
         public String message() {
-            return subnet + " cannot be released: " + Long.toUnsignedString(granted) + " of its addresses are granted";
+            return subnet + " cannot be released: " + Long.toUnsignedString(granted)
+                    + " of its addresses are allocated";
         }
     }
 
-    /** It can never be granted. */
+    /** The request is invalid and can never succeed. */
     record Invalid(String reason) implements Refusal {
         private static final int MAX_QUOTED = 64;
 
@@ -93,7 +95,7 @@ public sealed interface Refusal {
             return new Result.Refused<>(new Invalid(reason));
         }
 
-        /** What was given, in quotes, on one line and not too long. */
+        /** Quotes user input for a message, truncating it and replacing control characters. */
         static String quote(String text) {
             String start = text.length() <= MAX_QUOTED ? text : text.substring(0, MAX_QUOTED) + "…";
             return '"' + start.replaceAll("\\p{Cntrl}", "?") + '"';

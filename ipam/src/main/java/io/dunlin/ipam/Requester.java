@@ -4,35 +4,40 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Who asks. Asking twice under one name gives the same twice. A pool remembers a requester for what it holds, and through the
- * quarantine of what it released last: within that time it gets the same back.
+ * The identity on whose behalf a value is allocated. Requests are idempotent: repeating a request with the same name
+ * returns the same value. A pool remembers a requester while it holds a value, and while the value it released last is
+ * in quarantine; during that time it gets the same value back.
  *
- * <p>Their order is that of their names. A hash map finds those by it whose names somebody made to have one hash.
+ * <p>Requesters are ordered by name. This keeps hash map lookups fast even if an attacker chooses names with colliding
+ * hash codes.
  *
- * @param name at most {@value #MAX_BYTES} bytes as UTF-8; empty for {@link #ANONYMOUS}
+ * @param name the name, at most {@value #MAX_BYTES} bytes of UTF-8; empty for {@link #ANONYMOUS}
  */
 public record Requester(String name) implements Comparable<Requester> {
     public static final int MAX_BYTES = 255;
 
     private static final int MAX_BYTES_PER_CHAR = 3;
 
-    /** Nobody in particular: each request gives another, no memory is spent on it, and anybody may release it who is anonymous too. */
+    /**
+     * The anonymous requester. Each of its requests allocates a new value, no name is stored, and any anonymous
+     * requester may release the value.
+     */
     public static final Requester ANONYMOUS = new Requester("");
 
     public Requester {
-        // most names are short enough at whatever they take
+        // avoid encoding names that are short enough even at three bytes per character
         int length = name.length() * MAX_BYTES_PER_CHAR <= MAX_BYTES ? 0 : name.getBytes(StandardCharsets.UTF_8).length;
         if (length > MAX_BYTES) {
-            throw new IllegalArgumentException("a requester of " + length + " bytes, " + MAX_BYTES + " are allowed: "
-                    + Refusal.Invalid.quote(name));
+            throw new IllegalArgumentException("requester name of " + length + " bytes is too long (the maximum is "
+                    + MAX_BYTES + "): " + Refusal.Invalid.quote(name));
         }
         if (hasHalfPair(name)) {
             throw new IllegalArgumentException(
-                    "a requester with half a surrogate pair: " + Refusal.Invalid.quote(name));
+                    "requester name contains an unpaired surrogate: " + Refusal.Invalid.quote(name));
         }
     }
 
-    /** Such a one has no bytes of its own in UTF-8. */
+    /** Returns whether {@code name} contains an unpaired surrogate, which UTF-8 cannot encode. */
     private static boolean hasHalfPair(String name) {
         for (int i = 0; i < name.length(); i++) {
             if (Character.isSurrogate(name.charAt(i))) {
@@ -48,14 +53,18 @@ public record Requester(String name) implements Comparable<Requester> {
         return false;
     }
 
-    /** @throws IllegalArgumentException if these bytes are no UTF-8, or too many */
+    /**
+     * Decodes a requester from its name in UTF-8.
+     *
+     * @throws IllegalArgumentException if the bytes are not valid UTF-8, or the name is too long
+     */
     static Requester ofUtf8(byte[] utf8) {
         if (utf8.length == 0) {
             return ANONYMOUS;
         }
         var requester = new Requester(new String(utf8, StandardCharsets.UTF_8));
         if (!Arrays.equals(requester.utf8(), utf8)) {
-            throw new IllegalArgumentException("a requester that is no UTF-8");
+            throw new IllegalArgumentException("requester name is not valid UTF-8");
         }
         return requester;
     }

@@ -13,13 +13,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Which cell a requester holds: at most one each. A hash table whose entries lie one after the other in one array, each with the place of the
- * next one of its bucket: {@code next (4) │ cell (8) │ length (1) │ name}. At sixteen million requesters that is some 50 bytes each with names of
- * 20, where objects in a {@code HashMap} take 150.
+ * Maps each named requester to the single cell that it holds. This is a chained hash table whose entries are packed
+ * into one byte array: {@code next (4) │ cell (8) │ length (1) │ name}. With sixteen million requesters and 20-byte
+ * names, an entry takes about 50 bytes, compared with 150 in a {@code HashMap}.
  *
- * <p>Names come from others, who can make any number of them fall into one bucket. A bucket takes {@value #MOST_IN_BUCKET}, which others never
- * have; further names are kept in a tree, in the order of their bytes. (A hash with a secret would do as well, but there is no place to take one from:
- * states are equal by what was done to them.)
+ * <p>Names are untrusted, so an attacker can force any number of them into one bucket. A bucket therefore holds at most
+ * {@value #MOST_IN_BUCKET} entries, which ordinary names never reach, and further names overflow into a sorted tree. A
+ * keyed hash would also work, but there is no source for the key, because the state must depend only on the commands
+ * applied.
  */
 final class RequesterIndex {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -28,42 +29,48 @@ final class RequesterIndex {
     private static final int LENGTH_AT = CELL_AT + Long.BYTES;
     private static final int NAME_AT = LENGTH_AT + 1;
 
-    /** With one requester to two buckets, the odds that one bucket of sixteen million has so many are 1 in 10<sup>12</sup>. */
+    /**
+     * The maximum chain length. At a load factor of 0.5, the probability that any of sixteen million buckets reaches it
+     * by chance is 1 in 10<sup>12</sup>.
+     */
     static final int MOST_IN_BUCKET = 16;
 
-    /** There are many pools with few requesters, or none. */
+    /** The initial number of buckets, which is small because most pools have few named requesters or none. */
     private static final int MIN_BUCKETS = 2;
-    /** Empty, and never written: an index that gets an entry has buckets of its own. */
+    /**
+     * The shared bucket array of empty indexes. It is never written; an index allocates its own array for the first
+     * entry.
+     */
     private static final int[] NO_BUCKETS = new int[1];
-    /** Entries and what removed ones left must fit an array. */
+    /** The maximum size of the entry array in bytes, including the gaps left by removed entries. */
     private static final int MAX_ENTRY_BYTES = Integer.MAX_VALUE - 64;
 
-    /** Below, moving all entries together is cheap, and lists of lengths are not. */
+    /** The size in bytes above which gaps are reused through free lists. Below it, compaction is cheaper. */
     private static final int LARGE = 1 << 16;
 
     private static final byte[] NOTHING = {};
     private static final int[] NONE_REUSABLE = {};
     private static final int NO_ENTRY = -1;
 
-    /** Where the first entry of each begins, plus one; 0: it has none. */
+    /** For each bucket, the offset of its first entry plus one, or 0 if it is empty. */
     private int[] buckets = NO_BUCKETS;
 
     private byte[] entries = NOTHING;
     private int end;
-    /** Of {@link #end}, what removed entries left. */
+    /** The number of bytes below {@link #end} that belong to removed entries. */
     private int dead;
 
     /**
-     * By a name's length, where a removed entry of that length lies, plus one, which has the place of the next one. Without, a large index whose
-     * requesters come and go would move all entries again and again.
+     * The free lists of removed entries, indexed by name length. Each element is the offset of the first entry plus
+     * one. Without them, a large index with high churn would be compacted repeatedly.
      */
     private int[] reusable = NONE_REUSABLE;
 
-    /** Cells of those for whom there was no place in their bucket. */
+    /** The cells of requesters whose bucket was full. */
     private NavigableMap<byte[], Long> crowded = Collections.emptyNavigableMap();
 
     private int size;
-    /** All cells in here, so that nobody else can release them. */
+    /** The cells that have a named holder, which anonymous requesters must not release. */
     private final CellTree cells;
 
     RequesterIndex(int bits) {
@@ -82,7 +89,7 @@ final class RequesterIndex {
         return cells.count(first, last);
     }
 
-    /** The cell that the requester holds, or {@link CellTree#NONE}. */
+    /** Returns the cell that the requester holds, or {@link CellTree#NONE}. */
     long find(byte[] name) {
         for (int entry = first(bucketOf(name)); entry != NO_ENTRY; entry = next(entry)) {
             if (isNamed(entry, name)) {
@@ -96,7 +103,7 @@ final class RequesterIndex {
         return (long) end - dead + NAME_AT + name.length <= MAX_ENTRY_BYTES;
     }
 
-    /** For a requester that holds nothing, and a cell that nobody holds. */
+    /** Adds an entry. The requester must hold no cell, and the cell must have no holder. */
     void put(byte[] name, long cell) {
         if (2L * (size + 1) > buckets.length) {
             grow();
@@ -108,7 +115,7 @@ final class RequesterIndex {
             }
             crowded.put(name.clone(), cell);
         } else {
-            int entry = append(name, cell); // which may move all others
+            int entry = append(name, cell); // may compact, which moves all other entries
             link(bucket, entry);
         }
         size++;
@@ -123,7 +130,7 @@ final class RequesterIndex {
         return count >= MOST_IN_BUCKET;
     }
 
-    /** For a requester that is in here. */
+    /** Removes the entry of a requester, which must be in the index. */
     void remove(byte[] name) {
         size--;
         int bucket = bucketOf(name);
@@ -149,7 +156,7 @@ final class RequesterIndex {
         }
     }
 
-    /** Leaves the room of an entry that is in no bucket to others. */
+    /** Makes the space of an unlinked entry available for reuse. */
     private void drop(int entry) {
         dead += NAME_AT + lengthAt(entry);
         if (end > LARGE) {
@@ -215,7 +222,10 @@ final class RequesterIndex {
         return product ^ product >>> 32;
     }
 
-    /** Entries are gone through as they lie, and not bucket after bucket: of many, each would come from memory. */
+    /**
+     * Doubles the number of buckets. Entries are rehashed in array order rather than bucket order, to avoid a cache
+     * miss per entry.
+     */
     private void grow() {
         if (dead > 0) {
             compact(entries.length);
@@ -256,7 +266,7 @@ final class RequesterIndex {
         System.arraycopy(name, 0, entries, entry + NAME_AT, name.length);
     }
 
-    /** Into an array of that length, bucket after bucket, without what removed entries left. */
+    /** Copies the entries in bucket order into a new array of the given length, omitting the gaps. */
     private void compact(int length) {
         var moved = new byte[length];
         int to = 0;
@@ -279,7 +289,7 @@ final class RequesterIndex {
         reusable = NONE_REUSABLE;
     }
 
-    /** All requesters, in the order of their cells: cell (8), length of the name (1), name. */
+    /** Writes all requesters in cell order: cell (8 bytes), name length (1), name. */
     void writeTo(DataOutputStream out) throws IOException {
         var names = new ArrayList<>(crowded.keySet());
         var byCell = new long[size];
@@ -293,7 +303,7 @@ final class RequesterIndex {
             }
         }
         Arrays.sort(byCell);
-        // where each one's entry is, or, below zero, which of the crowded ones it is
+        // the offset of each entry or, if negative, the complement of its index among the overflow names
         var where = new int[size];
         for (int i = 0; i < names.size(); i++) {
             long cell = Objects.requireNonNull(crowded.get(names.get(i)));
@@ -316,7 +326,7 @@ final class RequesterIndex {
         }
     }
 
-    /** A number whose order with sign is the order without. */
+    /** Flips the sign bit, so that signed comparison gives the unsigned order. */
     private static long signed(long cell) {
         return cell ^ Long.MIN_VALUE;
     }

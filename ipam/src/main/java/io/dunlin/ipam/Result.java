@@ -1,18 +1,21 @@
 package io.dunlin.ipam;
 
 /**
- * What came of a request: it was granted, or refused for a reason that names both values. Nothing is half done.
+ * The result of a request, which is either granted or refused with a reason. Requests are atomic.
  *
- * @param <T> what is granted
+ * @param <T> the type of the allocated value
  */
 public sealed interface Result<T> {
-    /** It is the requester's; perhaps it was before. */
+    /** The request succeeded. For an allocation, the requester holds the value, and may have held it already. */
     record Granted<T>(T value) implements Result<T> {}
 
-    /** It is not, and nothing changed. */
+    /** The request was refused, and nothing changed. */
     record Refused<T>(Refusal why) implements Result<T> {}
 
-    /** For whoever takes a refusal for a mistake of the program: an {@link IllegalArgumentException} with its text. */
+    /**
+     * Returns the value, or throws {@link IllegalArgumentException} with the refusal's message. Use this where a
+     * refusal is a programming error.
+     */
     default T orElseThrow() {
         return switch (this) {
             case Granted<T>(T value) -> value;

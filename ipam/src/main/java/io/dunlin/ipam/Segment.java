@@ -1,26 +1,32 @@
 package io.dunlin.ipam;
 
-/** Neighbouring numbers of a {@link NumberPool} that are granted before those of the next segment. All numbers are unsigned. */
+/**
+ * A contiguous range of a {@link NumberPool}, whose numbers are allocated before those of the next segment. All numbers
+ * are unsigned.
+ */
 final class Segment {
     private static final int[] WARNINGS = {80, 95};
-    /** How far usage has to fall below a warning before the same comes again. */
+    /** The percentage points by which usage must fall below a threshold before its warning can be raised again. */
     private static final int HYSTERESIS_PERCENT = 5;
 
     private final long first;
     private final long last;
-    /** How many can be granted: all but those that are kept free. */
+    /** The count of numbers that can be allocated, which excludes reserved ones. */
     private long size;
-    /** How many are granted or in quarantine. */
+    /** The count of numbers that are allocated or in quarantine. */
     private long used;
-    /** Where the next search begins, under {@link Policy#NEXT_FIT}; behind the last number when the segment has had its turn in a round. */
+    /**
+     * The start of the next search under {@link Policy#NEXT_FIT}. It is one past the last number once the current round
+     * has passed this segment.
+     */
     private long cursor;
-    /** The last warning that was given, in percent; not part of the state that is replayed. */
+    /** The threshold of the last warning raised, in percent. Not part of the replicated state. */
     private int warned;
 
     Segment(long first, long last) {
         if (Long.compareUnsigned(first, last) > 0 || Long.compareUnsigned(last, CellTree.MAX_CELL) > 0) {
             throw new IllegalArgumentException(
-                    "a segment from " + Long.toUnsignedString(first) + " to " + Long.toUnsignedString(last));
+                    "invalid segment from " + Long.toUnsignedString(first) + " to " + Long.toUnsignedString(last));
         }
         this.first = first;
         this.last = last;
@@ -64,17 +70,17 @@ final class Segment {
         return cursor;
     }
 
-    /** The next search begins behind that number. */
+    /** Moves the cursor to just after {@code number}. */
     void moveBehind(long number) {
         cursor = number + 1;
     }
 
-    /** The next search begins at that number. */
+    /** Moves the cursor to {@code number}. */
     void moveTo(long number) {
         cursor = number;
     }
 
-    /** Whether all of its numbers have had their turn in this round through all segments. */
+    /** Returns whether the current round has passed all numbers of this segment. */
     boolean isThrough() {
         return cursor == last + 1;
     }
@@ -83,17 +89,17 @@ final class Segment {
         cursor = first;
     }
 
-    /** Ends the segment's turn: numbers that are free again later wait for the next round. */
+    /** Ends the current round for this segment. Numbers that are freed later wait for the next round. */
     void endRound() {
         cursor = last + 1;
     }
 
-    /** Whether a search may begin there, or the segment is through. */
+    /** Returns whether {@code number} is a valid cursor: within the segment, or one past its end. */
     boolean isCursor(long number) {
         return contains(number) || number == last + 1;
     }
 
-    /** Takes what was read for what it is, and gives no warning for it. */
+    /** Restores the usage and the cursor during deserialization, without raising a warning. */
     void restore(long usedNumbers, long cursorAt) {
         used = usedNumbers;
         cursor = cursorAt;
@@ -104,14 +110,17 @@ final class Segment {
         return Long.compareUnsigned(number, first) >= 0 && Long.compareUnsigned(number, last) <= 0;
     }
 
-    /** How many from {@code from} to {@code to} are of this segment. */
+    /** Returns how many of the numbers from {@code from} to {@code to} are in this segment. */
     long overlap(long from, long to) {
         long begin = Long.compareUnsigned(from, first) > 0 ? from : first;
         long end = Long.compareUnsigned(to, last) < 0 ? to : last;
         return Long.compareUnsigned(begin, end) > 0 ? 0 : end - begin + 1;
     }
 
-    /** The warning that is due, in percent; 0: none. It is due once, until usage has fallen well below. */
+    /**
+     * Returns the usage threshold that has just been crossed, in percent, or 0 if none. A threshold is reported only
+     * once until usage falls well below it.
+     */
     int warning() {
         int reached = 0;
         for (int percent : WARNINGS) {
@@ -129,7 +138,10 @@ final class Segment {
         return 0;
     }
 
-    /** Of more than 2<sup>56</sup> numbers the share is taken without the last digits, which then do not matter. */
+    /**
+     * Returns whether usage is at least {@code percent}. For sizes from 2<sup>56</sup>, the insignificant low bits are
+     * dropped to avoid overflow.
+     */
     private boolean isUsed(int percent) {
         return used != 0
                 && (size >>> 56 == 0 ? used * 100 >= size * percent : (used >>> 8) * 100 >= (size >>> 8) * percent);

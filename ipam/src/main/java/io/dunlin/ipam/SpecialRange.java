@@ -3,7 +3,7 @@ package io.dunlin.ipam;
 import java.util.List;
 import java.util.Optional;
 
-/** Ranges that no pool and no subnet may touch, as they mean something else to every host (RFC 6890). */
+/** A special-purpose address range (RFC 6890) that no pool or subnet may overlap. */
 record SpecialRange(Subnet range, String text) {
     private static final List<SpecialRange> ALL = List.of(
             new SpecialRange(Subnet.parse("0.0.0.0/8"), "\"this network\""),

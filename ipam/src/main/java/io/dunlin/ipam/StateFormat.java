@@ -16,20 +16,21 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state as bytes. Numbers are in network order; an address is 16 bytes, a subnet an address and its prefix length in one byte, a pool a subnet and the
- * prefix length that it is cut into, a requester its length in one byte and its name.
- *
+ * The serialized form of an {@link IpamState}. Integers are in network byte order. An address takes 16 bytes. A subnet
+ * is an address and a one-byte prefix length. A pool is a subnet and the prefix length of its subnets. A requester is a
+ * one-byte length and its name.
  * <pre>
  * "DUNLINIP" │ version (1)
  * policy (1) │ quarantine in ms (8) │ pools: count (2), each │ exclusions: count (4), each
- * of IPv4, then of IPv6:
+ * for IPv4, then for IPv6:
  *     subnets of the pools ({@link PoolFormat}) │ other subnets: count (4), each: subnet, requester
  * addresses: count (4), each: subnet, has a gateway (1), its address, has a range (1), its subnet, {@link PoolFormat}
  * VNIs, TCP, UDP, SCTP ports: {@link PoolFormat} each
- * CRC-32C of all that (4)
+ * CRC-32C of all preceding bytes (4)
  * </pre>
  *
- * <p>What is added goes to the end, under a new version; this and earlier ones stay readable. The sum is there to tell a torn file, not a forged one.
+ * <p>New fields are appended under a new version number, and earlier versions remain readable. The checksum detects
+ * torn writes, not tampering.
  */
 final class StateFormat {
     private static final byte[] MAGIC = "DUNLINIP".getBytes(US_ASCII);
@@ -60,7 +61,7 @@ final class StateFormat {
             }
             out.writeInt(sum(bytes.toByteArray(), bytes.size()));
         } catch (IOException e) {
-            throw new UncheckedIOException("an array takes all", e);
+            throw new UncheckedIOException("writing to a byte array cannot fail", e);
         }
         return bytes.toByteArray();
     }
@@ -120,20 +121,20 @@ final class StateFormat {
 
     static IpamState decode(byte[] bytes, UsageListener listener) throws MalformedStateException {
         if (bytes.length < MAGIC.length + 1 + SUM || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-            throw new MalformedStateException("no state of address pools: it begins with something else");
+            throw new MalformedStateException("not an IPAM state: the magic number is missing");
         }
         if (bytes[MAGIC.length] != VERSION) {
             throw new MalformedStateException(
-                    "version " + (bytes[MAGIC.length] & 0xff) + " is not known, " + VERSION + " is");
+                    "unsupported format version " + (bytes[MAGIC.length] & 0xff) + ": expected " + VERSION);
         }
         int end = bytes.length - SUM;
         if (ByteBuffer.wrap(bytes).getInt(end) != sum(bytes, end)) {
-            throw new MalformedStateException("torn or damaged: its sum is wrong");
+            throw new MalformedStateException("truncated or corrupt: checksum mismatch");
         }
         try {
             return read(ByteBuffer.wrap(bytes, MAGIC.length + 1, end - MAGIC.length - 1), listener);
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            throw new MalformedStateException("malformed, though its sum is right: " + e);
+            throw new MalformedStateException("malformed despite a valid checksum: " + e);
         }
     }
 
@@ -157,8 +158,8 @@ final class StateFormat {
             AddressPlan plan = readPlan(in);
             Subnet subnet = plan.subnet();
             check(before == null || before.compareTo(subnet) < 0, subnet + " is out of order");
-            check(plan.refusal().isEmpty(), "the plan of " + subnet + " is refused");
-            check(state.pools(subnet.family()).isGranted(subnet), subnet + " is not granted");
+            check(plan.refusal().isEmpty(), "the address plan of " + subnet + " is invalid");
+            check(state.pools(subnet.family()).isGranted(subnet), subnet + " is not allocated");
             SubnetAddresses addresses = state.newAddresses(plan);
             PoolFormat.read(addresses.pool().numbers(), plan.firstUsable(), plan.lastUsable(), in);
             state.restore(addresses);
@@ -167,7 +168,7 @@ final class StateFormat {
         for (NumberSpace space : NumberSpace.values()) {
             PoolFormat.read(state.numbers(space).numbers(), 1, space.max(), in);
         }
-        check(!in.hasRemaining(), in.remaining() + " bytes too many");
+        check(!in.hasRemaining(), in.remaining() + " trailing bytes");
         return state;
     }
 
@@ -175,7 +176,7 @@ final class StateFormat {
         Policy policy = readPolicy(in);
         var quarantine = Duration.ofMillis(in.getLong());
         int poolCount = in.getShort();
-        check(poolCount >= 0 && poolCount <= IpamConfig.MAX_POOLS, poolCount + " pools");
+        check(poolCount >= 0 && poolCount <= IpamConfig.MAX_POOLS, "invalid pool count " + poolCount);
         List<AddressPool> pools = new ArrayList<>();
         for (int i = 0; i < poolCount; i++) {
             pools.add(new AddressPool(readSubnet(in), in.get() & 0xff));
@@ -195,7 +196,7 @@ final class StateFormat {
                 return policy;
             }
         }
-        throw new IllegalArgumentException("policy " + number);
+        throw new IllegalArgumentException("unknown policy " + number);
     }
 
     private static AddressPlan readPlan(ByteBuffer in) {
@@ -207,7 +208,7 @@ final class StateFormat {
 
     private static boolean readBoolean(ByteBuffer in) {
         byte value = in.get();
-        check(value == 0 || value == 1, value + " where 0 or 1 is meant");
+        check(value == 0 || value == 1, value + " is not a boolean: expected 0 or 1");
         return value == 1;
     }
 
@@ -225,10 +226,15 @@ final class StateFormat {
         return Requester.ofUtf8(name);
     }
 
-    /** A count of things of which each takes at least so many bytes: no more is believed than there can be. */
+    /**
+     * Reads an element count, and checks that this many elements of at least {@code bytesEach} bytes fit in the
+     * remaining input.
+     */
     static int count(ByteBuffer in, int bytesEach) {
         int count = in.getInt();
-        check(count >= 0 && count <= in.remaining() / bytesEach, count + " things in " + in.remaining() + " bytes");
+        check(
+                count >= 0 && count <= in.remaining() / bytesEach,
+                count + " elements cannot fit in " + in.remaining() + " bytes");
         return count;
     }
 

@@ -7,10 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A range of addresses in prefix notation: 10.0.0.0/24, fd00::/64. Ordered by its base, then by its length, shortest first.
+ * An address range in CIDR notation, such as 10.0.0.0/24 or fd00::/64. Subnets are ordered by base address, and then by
+ * ascending prefix length.
  *
- * @param base the first address; its host bits are 0
- * @param prefix its fixed bits: 0 to 32 for IPv4, 0 to 128 for IPv6
+ * @param base the first address, whose host bits are 0
+ * @param prefix the prefix length: 0 to 32 for IPv4, 0 to 128 for IPv6
  */
 public record Subnet(Address base, int prefix) implements Comparable<Subnet> {
     private static final Pattern TEXT = Pattern.compile("([^/]{1,64})/(0|[1-9][0-9]{0,2})");
@@ -25,23 +26,24 @@ public record Subnet(Address base, int prefix) implements Comparable<Subnet> {
     private static String reasonAgainst(Address base, int prefix) {
         int bits = base.family().bits();
         if (prefix < 0 || prefix > bits) {
-            return "prefix length /" + prefix + " of " + base + " is out of range: allowed are 0 to " + bits;
+            return "prefix length /" + prefix + " of " + base + " is out of range: expected 0 to " + bits;
         }
         Address masked = masked(base, prefix);
         if (!masked.equals(base)) {
             return base + "/" + prefix + " has host bits set: did you mean " + masked + "/" + prefix + "?";
         }
         if (last(base, prefix).family() != base.family()) {
-            return base + "/" + prefix + " ends among the IPv4-mapped addresses ::ffff:0:0/96, which stand for IPv4";
+            return base + "/" + prefix + " ends inside ::ffff:0:0/96, which is reserved for IPv4-mapped addresses";
         }
         return "";
     }
 
-    /** Reads {@code ADDRESS/PREFIX}. */
+    /** Parses a subnet in the form {@code ADDRESS/PREFIX}. */
     public static Result<Subnet> read(String text) {
         Matcher matcher = TEXT.matcher(text);
         if (!matcher.matches()) {
-            return Invalid.because("not a subnet: " + Invalid.quote(text) + " (like 10.0.0.0/24 or fd00::/64)");
+            return Invalid.because(
+                    "not a subnet: " + Invalid.quote(text) + " (expected, for example, 10.0.0.0/24 or fd00::/64)");
         }
         int prefix = Integer.parseInt(matcher.group(2));
         return switch (Address.read(matcher.group(1))) {
@@ -54,9 +56,9 @@ public record Subnet(Address base, int prefix) implements Comparable<Subnet> {
     }
 
     /**
-     * Reads a subnet that a program holds.
+     * Parses a subnet that is expected to be valid.
      *
-     * @throws IllegalArgumentException with what {@link #read} refuses it for
+     * @throws IllegalArgumentException if {@link #read} rejects the text
      */
     public static Subnet parse(String text) {
         return read(text).orElseThrow();
@@ -66,12 +68,12 @@ public record Subnet(Address base, int prefix) implements Comparable<Subnet> {
         return base.family();
     }
 
-    /** How many bits of an address number the hosts. */
+    /** Returns the number of host bits in an address of this subnet. */
     public int hostBits() {
         return family().bits() - prefix;
     }
 
-    /** The subnet of that prefix length that an address is in. */
+    /** Returns the subnet with the given prefix length that contains {@code address}. */
     public static Subnet of(Address address, int prefix) {
         return new Subnet(masked(address, prefix), prefix);
     }
@@ -88,17 +90,17 @@ public record Subnet(Address base, int prefix) implements Comparable<Subnet> {
         return contains(other) || other.contains(this);
     }
 
-    /** The last address: for IPv4 the broadcast address. */
+    /** Returns the last address, which for IPv4 is the broadcast address. */
     public Address last() {
         return last(base, prefix);
     }
 
-    /** The address with this number in the subnet, which is unsigned, and not checked against the subnet's end. */
+    /** Returns the address with the given unsigned host number. The number is not checked against the subnet's size. */
     Address address(long host) {
         return new Address(base.high(), base.low() | host);
     }
 
-    /** The number in this subnet of an address that is in it; the subnet has at most 64 host bits. */
+    /** Returns the host number of an address in this subnet. The subnet must have at most 64 host bits. */
     long hostOf(Address address) {
         return address.low() ^ base.low();
     }
@@ -113,7 +115,7 @@ public record Subnet(Address base, int prefix) implements Comparable<Subnet> {
         return new Address(address.high() & ~ones(hostBits - 64), address.low() & ~ones(hostBits));
     }
 
-    /** So many one bits, none below 0 and 64 at most. */
+    /** Returns a mask of the lowest {@code bits} bits, with {@code bits} clamped to the range 0 to 64. */
     private static long ones(int bits) {
         return bits <= 0 ? 0 : -1L >>> Math.max(0, 64 - bits);
     }

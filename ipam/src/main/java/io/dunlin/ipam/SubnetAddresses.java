@@ -3,14 +3,16 @@ package io.dunlin.ipam;
 import io.dunlin.ipam.Refusal.Invalid;
 import java.util.List;
 
-/** The addresses of one subnet, by the number of the host in it. */
+/** The address pool of one subnet, indexed by host number. */
 final class SubnetAddresses implements ValuePool.Meaning<Address> {
     private final AddressPlan plan;
     private final ValuePool<Address> addresses;
 
     /**
-     * @param plan one without a refusal
-     * @param gateway as {@link #gateway} gives it
+     * Creates an empty pool.
+     *
+     * @param plan a valid address plan
+     * @param gateway the gateway reservation, as returned by {@link #gateway}
      */
     SubnetAddresses(AddressPlan plan, CellTree gateway, Policy policy, long quarantineMillis) {
         this.plan = plan;
@@ -19,7 +21,7 @@ final class SubnetAddresses implements ValuePool.Meaning<Address> {
                 new ValuePool<>(new NumberPool(bits(plan), List.of(segment), gateway, policy, quarantineMillis), this);
     }
 
-    /** The number that is kept free for the gateway. */
+    /** Returns a tree that reserves the host number of the gateway. */
     static CellTree gateway(AddressPlan plan) {
         var gateway = new CellTree(bits(plan));
         long host = plan.gatewayHost();

@@ -14,12 +14,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * All pools of one family. Their subnets are numbered through, pool after pool, so one {@link NumberPool} serves them all. Subnets that were
- * asked for by name and are none of the pools' own, as they have another length or lie elsewhere, are kept beside it, and take the pools'
- * subnets that they touch out of circulation.
+ * The subnet pools of one address family. Their subnets are numbered consecutively across pools, so a single
+ * {@link NumberPool} serves them all. A claimed subnet that is not one of the pools' subnets, because it has a
+ * different size or lies outside them, is tracked separately as an "other" subnet. It blocks every pool subnet that it
+ * overlaps.
  */
 final class SubnetPools implements ValuePool.Meaning<Subnet> {
-    /** A pool, and the numbers of its subnets. */
+    /** A pool and the range of numbers assigned to its subnets. */
     private record Cut(AddressPool pool, Segment segment) {
         Subnet subnet(long number) {
             return pool.subnet(number - segment.first());
@@ -30,7 +31,7 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
         }
     }
 
-    /** Numbers of a pool's subnets that a subnet touches. */
+    /** The range of numbers of the pool subnets that a subnet overlaps. */
     private record Touched(long first, long last) {}
 
     private final Family family;
@@ -40,7 +41,11 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
     private final DisjointSubnets<Requester> others = new DisjointSubnets<>();
     private final Map<Requester, Subnet> otherOf = new HashMap<>();
 
-    /** @param config one without a refusal */
+    /**
+     * Creates the pools of {@code family}.
+     *
+     * @param config a valid configuration
+     */
     SubnetPools(Family family, IpamConfig config) {
         this.family = family;
         long next = 0;
@@ -58,7 +63,7 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
     }
 
     private void exclude(List<Subnet> exclusions, CellTree reserved) {
-        // shortest first, so that whatever is part of another is seen to be
+        // sort by shortest prefix first, so that nested exclusions are detected and skipped
         exclusions.stream()
                 .filter(exclusion -> exclusion.family() == family)
                 .sorted((a, b) -> Integer.compare(a.prefix(), b.prefix()))
@@ -69,13 +74,13 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
                 });
     }
 
-    /** A pool of which exclusions leave nothing. */
+    /** Returns a refusal if the exclusions leave a pool without any subnets. */
     Optional<Refusal> refusal() {
         return cuts.stream()
                 .filter(cut -> cut.segment().size() == 0)
                 .findFirst()
                 .map(cut -> new Refusal.Invalid("pool " + cut.pool() + " is empty: all of its "
-                        + cut.pool().size() + " subnets touch excluded networks"));
+                        + cut.pool().size() + " subnets overlap excluded networks"));
     }
 
     ValuePool<Subnet> pool() {
@@ -133,7 +138,7 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
         }
         var other = others.overlapping(wanted);
         if (other != null) {
-            return new Refused<>(new Overlaps(wanted, other.getKey(), "the granted subnet"));
+            return new Refused<>(new Overlaps(wanted, other.getKey(), "the allocated subnet"));
         }
         for (Cut cut : cuts) {
             if (isOf(cut, wanted)) {
@@ -151,7 +156,7 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
     private Result<Subnet> claimOwn(long number, Subnet wanted, Requester requester, long nowMillis) {
         Result<Subnet> result = subnets.claim(number, requester, nowMillis);
         return result instanceof Refused<Subnet>(Refusal.Taken _)
-                ? new Refused<>(new Overlaps(wanted, wanted, "the granted subnet"))
+                ? new Refused<>(new Overlaps(wanted, wanted, "the allocated subnet"))
                 : result;
     }
 
@@ -167,10 +172,11 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
             return new Refused<>(
                     numbers.isInQuarantine(taken)
                             ? new InQuarantine(with.toString(), numbers.quarantineMillis())
-                            : new Overlaps(wanted, with, "the granted subnet"));
+                            : new Overlaps(wanted, with, "the allocated subnet"));
         }
         for (Touched range : touched) {
-            if (numbers.nextTaken(range.first()) != range.first()) { // else it is one that is shared
+            // otherwise the pool subnet is shared, and already blocked
+            if (numbers.nextTaken(range.first()) != range.first()) {
                 numbers.takeRange(range.first(), range.last());
             }
         }
@@ -181,7 +187,10 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
         return new Granted<>(wanted);
     }
 
-    /** Whether a pool's subnet is out of circulation only for parts of it other than {@code wanted}, which is smaller. */
+    /**
+     * Returns whether a pool subnet that is larger than {@code wanted} is already blocked by an exclusion or by another
+     * small subnet.
+     */
     private boolean isShared(long number, Subnet wanted) {
         Subnet whole = valueOf(number);
         return whole.prefix() < wanted.prefix()
@@ -216,7 +225,7 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
         }
     }
 
-    /** In each pool the numbers of subnets that have an address in common with that one. */
+    /** Returns, for each pool, the numbers of its subnets that overlap {@code subnet}. */
     private List<Touched> touched(Subnet subnet) {
         var touched = new ArrayList<Touched>();
         for (Cut cut : cuts) {
@@ -257,20 +266,20 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
                 .anyMatch(cut -> isOf(cut, subnet) && subnets.numbers().isGranted(cut.numberOf(subnet.base())));
     }
 
-    /** Subnets that are none of the pools' own, in the order of their addresses. */
+    /** Returns the allocated subnets that are not pool subnets, in address order. */
     Map<Subnet, Requester> others() {
         return Collections.unmodifiableMap(others.all());
     }
 
-    /** How many subnets all pools have. */
+    /** Returns the total number of subnets in all pools. */
     long size() {
         return cuts.isEmpty() ? 0 : cuts.getLast().segment().last() + 1;
     }
 
     /**
-     * Takes another subnet that was read, when the pools have been.
+     * Restores a subnet that is not a pool subnet during deserialization. The pools must have been restored first.
      *
-     * @throws IllegalArgumentException if it could not have been granted
+     * @throws IllegalArgumentException if the subnet could not have been allocated
      */
     void restore(Subnet subnet, Requester requester) {
         boolean isOther = subnet.family() == family
@@ -278,13 +287,14 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
                 && cuts.stream().noneMatch(cut -> isOf(cut, subnet))
                 && excluded.overlapping(subnet) == null
                 && others.overlapping(subnet) == null;
-        StateFormat.check(isOther, subnet + " cannot have been granted");
-        StateFormat.check(requester.isAnonymous() || heldBy(requester).isEmpty(), requester + " holds two");
+        StateFormat.check(isOther, subnet + " cannot have been allocated");
+        StateFormat.check(
+                requester.isAnonymous() || heldBy(requester).isEmpty(), requester + " holds more than one subnet");
         NumberPool numbers = subnets.numbers();
         for (Touched range : touched(subnet)) {
             StateFormat.check(
                     numbers.isGrantedToNobody(range.first(), range.last()) || isShared(range.first(), subnet),
-                    "subnets of the pools are free that " + subnet + " touches");
+                    "pool subnets are free although " + subnet + " overlaps them");
         }
         others.put(subnet, requester);
         if (!requester.isAnonymous()) {

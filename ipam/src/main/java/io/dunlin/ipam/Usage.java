@@ -1,24 +1,24 @@
 package io.dunlin.ipam;
 
 /**
- * How full a pool is. All figures are unsigned.
+ * The usage of a pool. All counts are unsigned.
  *
- * @param pool what it is called: a range and how it is cut, a subnet, VNIs, ports
- * @param size how many can be granted
- * @param granted how many are
- * @param inQuarantine how many were released and wait
- * @param longestFreeRun the most free ones side by side
+ * @param pool the name of the pool: an address range with its subnet size, a subnet, or a range of VNIs or ports
+ * @param size the number of values that can be allocated
+ * @param granted the number of allocated values
+ * @param inQuarantine the number of released values that are still in quarantine
+ * @param longestFreeRun the length of the longest run of consecutive free values
  */
 public record Usage(String pool, long size, long granted, long inQuarantine, long longestFreeRun) {
-    /** How many are free. */
+    /** Returns the number of free values. */
     public long free() {
         return size - granted - inQuarantine;
     }
 
     @Override
     public String toString() {
-        return pool + ": " + Long.toUnsignedString(granted) + " of " + Long.toUnsignedString(size) + " granted, "
-                + Long.toUnsignedString(inQuarantine) + " in quarantine, " + Long.toUnsignedString(longestFreeRun)
-                + " free side by side";
+        return pool + ": " + Long.toUnsignedString(granted) + " of " + Long.toUnsignedString(size) + " allocated, "
+                + Long.toUnsignedString(inQuarantine) + " in quarantine, longest free run "
+                + Long.toUnsignedString(longestFreeRun);
     }
 }

@@ -1,15 +1,16 @@
 package io.dunlin.ipam;
 
-/** Is told of pools that fill up. */
+/** Receives warnings about pools that are nearly full. */
 @FunctionalInterface
 public interface UsageListener {
-    /** Nobody listens. */
+    /** A listener that ignores all warnings. */
     UsageListener NONE = (_, _) -> {};
 
     /**
-     * A pool has just become full to that share: granted, or in quarantine. Said once, until it has fallen five points below.
+     * Called when the share of a pool that is allocated or in quarantine reaches a threshold. It is not called again
+     * for that threshold until usage has fallen five percentage points below it.
      *
-     * @param percent 80 or 95
+     * @param percent the threshold, 80 or 95
      */
     void onWarning(int percent, Usage usage);
 }

@@ -5,19 +5,19 @@ import io.dunlin.ipam.Result.Refused;
 import java.util.List;
 
 /**
- * A {@link NumberPool} whose numbers stand for something: addresses, subnets, or numbers themselves.
+ * A {@link NumberPool} whose numbers represent values: addresses, subnets or plain integers.
  *
- * @param <T> what they stand for
+ * @param <T> the type of the values
  */
 final class ValuePool<T> {
-    /** What its numbers mean. Names are made when they are asked for: there may be a million pools. */
+    /** Maps numbers to values, and names the pool. Names are built on demand, because there may be a million pools. */
     interface Meaning<T> {
         T valueOf(long number);
 
-        /** Of the whole, for refusals. */
+        /** Returns the name of the whole pool, for refusals. */
         String name();
 
-        /** Of a segment, for figures and warnings. */
+        /** Returns the name of a segment, for usage reports and warnings. */
         String nameOf(Segment segment);
     }
 
@@ -51,7 +51,8 @@ final class ValuePool<T> {
             case GRANTED, HELD, RELEASED -> new Granted<>(meaning.valueOf(number));
             case EXHAUSTED -> new Refused<>(exhausted());
             case INDEX_FULL ->
-                Refusal.Invalid.because(meaning.name() + " has no memory for the name of another requester");
+                Refusal.Invalid.because(
+                        meaning.name() + " cannot store the name of another requester: its index is full");
             case TAKEN -> new Refused<>(new Refusal.Taken(text(number)));
             case RESERVED -> new Refused<>(new Refusal.Reserved(text(number), meaning.name()));
             case IN_QUARANTINE -> new Refused<>(new Refusal.InQuarantine(text(number), numbers.quarantineMillis()));
@@ -88,7 +89,7 @@ final class ValuePool<T> {
                 numbers.longestFreeRun(segment));
     }
 
-    /** Tells of pools that have become full to a warning's share. */
+    /** Notifies the listener of each segment that has crossed a usage threshold. */
     void warn(UsageListener listener) {
         for (Segment segment : numbers.segments()) {
             int percent = segment.warning();

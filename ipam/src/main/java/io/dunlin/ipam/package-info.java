@@ -1,6 +1,7 @@
 /**
- * Which subnet, which address, which VNI, which port. {@link io.dunlin.ipam.Ipam} answers any number of threads;
- * {@link io.dunlin.ipam.IpamState} is what it holds, a state machine of one thread that is told the time, for whoever replays a log.
+ * Allocation of subnets, addresses, VNIs and ports. {@link io.dunlin.ipam.Ipam} is the thread-safe allocator.
+ * {@link io.dunlin.ipam.IpamState} is the underlying single-threaded state machine, which takes the time as input and
+ * can therefore be driven by a replicated log.
  */
 @NullMarked
 package io.dunlin.ipam;

@@ -66,7 +66,7 @@ class IpamExamplesTest {
                 .isEqualTo(new Exhausted("10.20.0.0/16 cut into /26, 10.30.0.0/16 cut into /26", 2048, 2048))
                 .extracting(Refusal::message)
                 .isEqualTo("10.20.0.0/16 cut into /26, 10.30.0.0/16 cut into /26 is exhausted:"
-                        + " 2048 of 2048 are granted or in quarantine");
+                        + " 2048 of 2048 are allocated or in quarantine");
     }
 
     @Test
@@ -226,10 +226,10 @@ class IpamExamplesTest {
                 .hasToString("[10.0.0.0/24, 10.0.3.0/24, 10.0.8.0/24]");
         assertThat(refused(state.apply(new ClaimSubnet(B, AddressPlan.of(Subnet.parse("10.0.0.0/16")), 0)))
                         .message())
-                .startsWith("10.0.0.0/16 overlaps the granted subnet ");
+                .startsWith("10.0.0.0/16 overlaps the allocated subnet ");
         assertThat(refused(state.apply(new ClaimSubnet(B, AddressPlan.of(Subnet.parse("10.0.1.0/24")), 0))))
                 .isEqualTo(
-                        new Overlaps(Subnet.parse("10.0.1.0/24"), Subnet.parse("10.0.1.0/24"), "the granted subnet"));
+                        new Overlaps(Subnet.parse("10.0.1.0/24"), Subnet.parse("10.0.1.0/24"), "the allocated subnet"));
         granted(state.apply(new ReleaseSubnet(ANY, Subnet.parse("10.0.2.64/26"), 0)));
         assertThat(refused(state.apply(new ClaimSubnet(B, AddressPlan.of(Subnet.parse("10.0.2.0/24")), 0))))
                 .isInstanceOf(Overlaps.class);
@@ -262,7 +262,7 @@ class IpamExamplesTest {
         granted(state.apply(new ReleaseAddress(B, subnet, address, 0)));
         granted(state.apply(new ReleaseSubnet(A, subnet, 0)));
         assertThat(refused(state.apply(new RequestAddress(B, subnet, 0))).message())
-                .isEqualTo("10.0.0.0/24 is no granted subnet");
+                .isEqualTo("10.0.0.0/24 is not an allocated subnet");
         assertThat(state.plan(subnet)).isEmpty();
         assertThat(state.usage(subnet)).isEmpty();
     }
@@ -278,10 +278,10 @@ class IpamExamplesTest {
                 .isEqualTo((1 << 24) - 1);
         assertThat(refused(state.apply(new ClaimNumber(ANY, NumberSpace.VNI, 1 << 24, 0)))
                         .message())
-                .isEqualTo("VNI 16777216 is out of range: allowed are 1 to 16777215");
+                .isEqualTo("VNI 16777216 is out of range: expected 1 to 16777215");
         assertThat(refused(state.apply(new ClaimNumber(A, NumberSpace.VNI, 0, 0)))
                         .message())
-                .isEqualTo("VNI 0 is out of range: allowed are 1 to 16777215");
+                .isEqualTo("VNI 0 is out of range: expected 1 to 16777215");
         for (int port = 30_000; port <= 32_767; port++) {
             assertThat(granted(state.apply(new RequestNumber(ANY, NumberSpace.TCP_PORT, 0))))
                     .isEqualTo(port);
@@ -312,7 +312,7 @@ class IpamExamplesTest {
                 .startsWith("224.0.0.0/24 ");
         assertThat(refused(state.apply(new ClaimAddress(A, NET, Address.parse("10.0.0.7"), 0)))
                         .message())
-                .isEqualTo("10.0.0.0/24 is no granted subnet");
+                .isEqualTo("10.0.0.0/24 is not an allocated subnet");
         assertThat(refused(state.apply(new ReleaseAddress(A, NET, Address.parse("10.0.0.7"), 0))))
                 .isEqualTo(new NotHeld(A, "10.0.0.7"));
     }
@@ -378,7 +378,7 @@ class IpamExamplesTest {
         assertThat(usage).isEqualTo(new Usage("10.0.0.0/16 cut into /24", 256, 1, 1, 254));
         assertThat(usage.free()).isEqualTo(254);
         assertThat(usage)
-                .hasToString("10.0.0.0/16 cut into /24: 1 of 256 granted, 1 in quarantine, 254 free side by side");
+                .hasToString("10.0.0.0/16 cut into /24: 1 of 256 allocated, 1 in quarantine, longest free run 254");
         assertThat(state.usage()).extracting(Usage::pool).contains("VNIs 4096 to 16777215", "UDP ports 30000 to 32767");
         assertThat(state.usage(first)).isEmpty();
         assertThat(state.usage(Subnet.parse("10.0.1.0/24"))).contains(new Usage("10.0.1.0/24", 253, 0, 0, 253));

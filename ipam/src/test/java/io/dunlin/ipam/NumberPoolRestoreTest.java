@@ -43,8 +43,8 @@ class NumberPoolRestoreTest {
     void numbersAreTakenThatAreNotInThePool() {
         NumberPool pool = new NumberPool(7, List.of(new Segment(5, 100)), new CellTree(7), Policy.NEXT_FIT, 50);
         long[] cursors = {5};
-        assertThatThrownBy(() -> pool.restore(taken(4, 9), cursors, 5, 100)).hasMessageContaining("not in the pool");
-        assertThatThrownBy(() -> pool.restore(taken(9, 101), cursors, 5, 100)).hasMessageContaining("not in the pool");
+        assertThatThrownBy(() -> pool.restore(taken(4, 9), cursors, 5, 100)).hasMessageContaining("outside the pool");
+        assertThatThrownBy(() -> pool.restore(taken(9, 101), cursors, 5, 100)).hasMessageContaining("outside the pool");
         pool.restore(taken(5, 100), cursors, 5, 100);
         assertThat(pool.granted()).isEqualTo(96);
     }
@@ -56,19 +56,19 @@ class NumberPoolRestoreTest {
         NumberPool pool = pool(reserved, 50);
         var onlyFirst = taken(1, 11);
         assertThatThrownBy(() -> pool.restore(onlyFirst, new long[] {1}, 1, 100))
-                .hasMessageContaining("kept free");
+                .hasMessageContaining("a reserved number is free");
     }
 
     @Test
     void aQuarantineIsOfWhatWasGrantedAndInOrder() {
         NumberPool pool = read();
-        assertThatThrownBy(() -> pool.restore(new Rest(3, 2, 1_010, NOBODY))).hasMessageContaining("of no numbers");
-        assertThatThrownBy(() -> pool.restore(new Rest(2, 3, 1_010, A))).hasMessageContaining("of no numbers");
-        assertThatThrownBy(() -> pool.restore(new Rest(21, 21, 1_010, A))).hasMessageContaining("not granted");
-        assertThatThrownBy(() -> pool.restore(new Rest(1, 2, 1_010, NOBODY))).hasMessageContaining("not granted");
+        assertThatThrownBy(() -> pool.restore(new Rest(3, 2, 1_010, NOBODY))).hasMessageContaining("invalid range");
+        assertThatThrownBy(() -> pool.restore(new Rest(2, 3, 1_010, A))).hasMessageContaining("invalid range");
+        assertThatThrownBy(() -> pool.restore(new Rest(21, 21, 1_010, A))).hasMessageContaining("not allocated");
+        assertThatThrownBy(() -> pool.restore(new Rest(1, 2, 1_010, NOBODY))).hasMessageContaining("not allocated");
         assertThatThrownBy(() -> pool.restore(new Rest(2, 2, 1_000, A))).hasMessageContaining("out of order");
         pool.restore(new Rest(2, 2, 1_010, A));
-        assertThatThrownBy(() -> pool.restore(new Rest(2, 2, 1_010, NOBODY))).hasMessageContaining("not granted");
+        assertThatThrownBy(() -> pool.restore(new Rest(2, 2, 1_010, NOBODY))).hasMessageContaining("not allocated");
         assertThatThrownBy(() -> pool.restore(new Rest(3, 3, 1_009, NOBODY))).hasMessageContaining("out of order");
         assertThatThrownBy(() -> pool.restore(new Rest(3, 3, 1_010, A))).hasMessageContaining("out of order");
         pool.restore(new Rest(3, 4, 1_010, NOBODY));
@@ -87,13 +87,13 @@ class NumberPoolRestoreTest {
     void aRequesterHoldsOneNumberThatIsGrantedToNobodyElse() {
         NumberPool pool = read();
         pool.restore(new Rest(2, 2, 1_010, NOBODY));
-        assertThatThrownBy(() -> pool.restore(2, A)).hasMessageContaining("not granted");
-        assertThatThrownBy(() -> pool.restore(1, A)).hasMessageContaining("not granted");
-        assertThatThrownBy(() -> pool.restore(21, A)).hasMessageContaining("not granted");
-        assertThatThrownBy(() -> pool.restore(3, NOBODY)).hasMessageContaining("holds two");
+        assertThatThrownBy(() -> pool.restore(2, A)).hasMessageContaining("not allocated");
+        assertThatThrownBy(() -> pool.restore(1, A)).hasMessageContaining("not allocated");
+        assertThatThrownBy(() -> pool.restore(21, A)).hasMessageContaining("not allocated");
+        assertThatThrownBy(() -> pool.restore(3, NOBODY)).hasMessageContaining("holds more than one");
         pool.restore(3, A);
-        assertThatThrownBy(() -> pool.restore(3, new Requester("b"))).hasMessageContaining("not granted");
-        assertThatThrownBy(() -> pool.restore(4, A)).hasMessageContaining("holds two");
+        assertThatThrownBy(() -> pool.restore(3, new Requester("b"))).hasMessageContaining("not allocated");
+        assertThatThrownBy(() -> pool.restore(4, A)).hasMessageContaining("holds more than one");
         assertThat(pool.isGrantedToNobody(4, 20)).isTrue();
         assertThat(pool.isGrantedToNobody(3, 20)).isFalse();
         assertThat(pool.isGrantedToNobody(4, 21)).isFalse();

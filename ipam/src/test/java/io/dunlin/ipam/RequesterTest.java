@@ -18,7 +18,7 @@ class RequesterTest {
     @ValueSource(strings = {"\uD83D", "\uDC26", "a\uD83Db", "\uDC26\uD83D", "\uD83D\uD83D\uDC26"})
     void halfAPairIsNoName(String name) {
         assertThatThrownBy(() -> new Requester(name))
-                .hasMessageStartingWith("a requester with half a surrogate pair: ");
+                .hasMessageStartingWith("requester name contains an unpaired surrogate: ");
     }
 
     @Test
@@ -26,13 +26,13 @@ class RequesterTest {
         assertThat(new Requester("x".repeat(255)).utf8()).hasSize(255);
         assertThat(new Requester("\u20ac".repeat(85)).utf8()).hasSize(255);
         assertThatThrownBy(() -> new Requester("x".repeat(256)))
-                .hasMessageStartingWith("a requester of 256 bytes, 255 are allowed: \"xxx");
+                .hasMessageStartingWith("requester name of 256 bytes is too long (the maximum is 255): \"xxx");
         assertThatThrownBy(() -> new Requester("\u20ac".repeat(86))).hasMessageContaining("of 258 bytes");
         assertThat(Requester.ANONYMOUS).hasToString("an anonymous requester");
     }
 
     @Test
     void bytesThatAreNoTextAreNoName() {
-        assertThatThrownBy(() -> Requester.ofUtf8(new byte[] {(byte) 0xff})).hasMessage("a requester that is no UTF-8");
+        assertThatThrownBy(() -> Requester.ofUtf8(new byte[] {(byte) 0xff})).hasMessage("requester name is not valid UTF-8");
     }
 }

@@ -44,7 +44,7 @@ class SegmentTest {
     @Test
     void holdsOneNumberAtLeastAndTheHighestThereIs() {
         assertThat(new Segment(0, CellTree.MAX_CELL).size()).isEqualTo(-1L);
-        assertThatThrownBy(() -> new Segment(0, -1)).hasMessage("a segment from 0 to 18446744073709551615");
-        assertThatThrownBy(() -> new Segment(2, 1)).hasMessage("a segment from 2 to 1");
+        assertThatThrownBy(() -> new Segment(0, -1)).hasMessage("invalid segment from 0 to 18446744073709551615");
+        assertThatThrownBy(() -> new Segment(2, 1)).hasMessage("invalid segment from 2 to 1");
     }
 }

@@ -119,14 +119,14 @@ class StateFormatTest {
     @Test
     void saysWhatIsWrong() throws IOException {
         assertThatThrownBy(() -> IpamState.read(new byte[100], UsageListener.NONE))
-                .hasMessage("no state of address pools: it begins with something else");
+                .hasMessage("not an IPAM state: the magic number is missing");
         byte[] later = golden("state-1.bin");
         later[8] = 2;
-        assertThatThrownBy(() -> IpamState.read(later, UsageListener.NONE)).hasMessage("version 2 is not known, 1 is");
+        assertThatThrownBy(() -> IpamState.read(later, UsageListener.NONE)).hasMessage("unsupported format version 2: expected 1");
         byte[] torn = golden("state-1.bin");
         torn[40]++;
         assertThatThrownBy(() -> IpamState.read(torn, UsageListener.NONE))
-                .hasMessage("torn or damaged: its sum is wrong");
+                .hasMessage("truncated or corrupt: checksum mismatch");
     }
 
     static byte[] withSum(byte[] bytes) {

@@ -103,14 +103,14 @@ class SubnetPoolsTest {
         assertCannotBe(pools, "127.0.0.0/24", B);
         assertCannotBe(pools, "192.168.7.0/24", B);
         assertCannotBe(pools, "10.0.4.0/24", B);
-        assertThatThrownBy(() -> pools.restore(OTHER, A)).hasMessage("a holds two");
+        assertThatThrownBy(() -> pools.restore(OTHER, A)).hasMessage("a holds more than one subnet");
         assertThatThrownBy(() -> pools.restore(Subnet.parse("10.0.4.0/22"), B))
-                .hasMessage("subnets of the pools are free that 10.0.4.0/22 touches");
+                .hasMessage("pool subnets are free although 10.0.4.0/22 overlaps them");
         assertThatThrownBy(() -> pools.restore(Subnet.parse("10.0.0.0/25"), B))
-                .hasMessage("subnets of the pools are free that 10.0.0.0/25 touches");
+                .hasMessage("pool subnets are free although 10.0.0.0/25 overlaps them");
         pools.restore(OTHER, B);
         assertCannotBe(pools, "10.0.4.0/25", Requester.ANONYMOUS);
-        assertThatThrownBy(() -> pools.restore(Subnet.parse("10.9.0.0/16"), B)).hasMessage("b holds two");
+        assertThatThrownBy(() -> pools.restore(Subnet.parse("10.9.0.0/16"), B)).hasMessage("b holds more than one subnet");
         pools.restore(Subnet.parse("172.16.0.0/16"), Requester.ANONYMOUS);
         pools.restore(Subnet.parse("172.17.0.0/16"), Requester.ANONYMOUS);
         assertThat(pools.others()).hasSize(3);
@@ -118,6 +118,6 @@ class SubnetPoolsTest {
 
     private static void assertCannotBe(SubnetPools pools, String subnet, Requester requester) {
         assertThatThrownBy(() -> pools.restore(Subnet.parse(subnet), requester))
-                .hasMessage(subnet + " cannot have been granted");
+                .hasMessage(subnet + " cannot have been allocated");
     }
 }

@@ -29,7 +29,7 @@ class SubnetTextFuzzTest {
             }
             case Refused<Subnet>(Refusal why) ->
                 assertOneLine(
-                        why, "not a subnet: \"", "not an IP address: \"", "out of range", "did you mean", "ends among");
+                        why, "not a subnet: \"", "not an IP address: \"", "out of range", "did you mean", "ends inside");
         }
     }
 
