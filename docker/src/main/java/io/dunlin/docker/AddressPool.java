@@ -6,19 +6,21 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The address pool of one of Docker's networks. Docker asks for it before it makes the network, and names neither then. So unless a person gave a subnet, the pool has all addresses, and a
- * gateway that is no address: a number that comes back with the network, and tells which pool it has.
+ * The address pool of a Docker network. Docker requests the pool before it creates the network, and the request
+ * identifies neither. Unless the user specified a subnet, the pool therefore covers all addresses and has a placeholder
+ * gateway. Docker passes that gateway back when it creates the network, which links the network to its pool.
  *
- * @param id the subnet, or that number in the form of an address
+ * @param id the subnet, or the placeholder gateway address
  */
 record AddressPool(String id) {
-    /** The address space by which a network shows that its addresses come from here. */
+    /** The name of this driver's address space, which shows that a network uses this IPAM driver. */
     static final String SPACE = "dunlin";
 
     private static final String ANY = "0.0.0.0/0";
-    private static final int NUMBERS = 1 << 24; // 0.0.0.0/8, in which nobody has an address (RFC 6890)
+    // placeholders come from 0.0.0.0/8, which has no host addresses (RFC 6890)
+    private static final int NUMBERS = 1 << 24;
 
-    /** A pool for a network whose subnet the cluster knows, or chooses. */
+    /** Returns a pool for a network whose subnet is determined by the cluster. */
     static AddressPool any(RandomGenerator random) {
         int number = 1 + random.nextInt(NUMBERS - 1);
         return new AddressPool("0." + (number >> 16) + "." + (number >> 8 & 0xff) + "." + (number & 0xff));
@@ -29,26 +31,26 @@ record AddressPool(String id) {
     }
 
     /**
-     * Finds the pool of a network that Docker makes.
+     * Returns the pool of a network that Docker is creating.
      *
-     * @param subnet as the network has it
-     * @param gateway the same, with its prefix length
+     * @param subnet the subnet in Docker's request
+     * @param gateway the gateway in Docker's request, with its prefix length
      */
     static AddressPool of(String subnet, String gateway) {
         return new AddressPool(subnet.equals(ANY) ? gateway.split("/", 2)[0] : subnet);
     }
 
-    /** The subnet that a person gave. */
+    /** Returns the subnet that the user specified, if any. */
     Optional<Cidr> subnet() {
         return id.contains("/") ? Optional.of(Cidr.parse(id)) : Optional.empty();
     }
 
-    /** The subnet as Docker is to know it. */
+    /** Returns the subnet to report to Docker. */
     String text() {
         return subnet().map(Cidr::toString).orElse(ANY);
     }
 
-    /** The gateway as Docker is to know it, with its prefix length. */
+    /** Returns the gateway to report to Docker, with its prefix length. */
     String gateway() {
         return subnet().map(subnet -> subnet.address(1) + "/" + subnet.prefix()).orElse(id + "/0");
     }

@@ -9,17 +9,18 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 
 /**
- * What a container has in a network. It grows with Docker's calls: first addresses, then an endpoint, at last a place in a container.
+ * A container's attachment to one network. Docker's calls fill it in step by step: first the addresses, then the
+ * endpoint, and finally the container's sandbox.
  *
- * @param reservation the name that its addresses are reserved under
- * @param network the id of Docker's network
- * @param addresses one of each subnet
- * @param endpoint the id that Docker gave the endpoint; empty: there is none yet
- * @param name the container's; empty: it is in no container
+ * @param reservation the name under which the addresses are reserved
+ * @param network the ID of the Docker network
+ * @param addresses one address from each subnet
+ * @param endpoint Docker's endpoint ID, or empty if there is no endpoint yet
+ * @param name the container's name, or empty if the endpoint has not joined a container
  * @param sandbox the path of the container's network namespace
- * @param device the name of the interface there
- * @param services the further names that the container has in the network
- * @param ports of the host that lead to the container
+ * @param device the name of the interface inside the container
+ * @param services the container's aliases in the network
+ * @param ports the host ports that are forwarded to the container
  */
 record Attachment(
         String reservation,

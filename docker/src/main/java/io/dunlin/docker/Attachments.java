@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * What containers have in overlay networks. A container that starts goes through these in their order: {@link #reserve}, {@link #create}, {@link #join}; one that ends, through {@link #leave},
- * {@link #delete}, {@link #release}. Docker may repeat a call, and leave calls out. Any thread.
+ * Manages the attachments of containers to overlay networks. When a container starts, Docker calls {@link #reserve},
+ * {@link #create} and {@link #join}, in that order. When it stops, Docker calls {@link #leave}, {@link #delete} and
+ * {@link #release}. Docker may repeat or omit calls. Thread-safe.
  */
 final class Attachments {
     private final DockerState state;
@@ -24,7 +25,7 @@ final class Attachments {
         this.random = random;
     }
 
-    /** Reserves addresses for a container that is about to have an endpoint. Nobody else in the cluster gets them. */
+    /** Reserves addresses cluster-wide for an endpoint that is about to be created. */
     Attachment reserve(String network, List<IpAddress> wanted) throws IOException {
         String name = "docker-" + HexFormat.of().toHexDigits(random.nextLong());
         List<IpAddress> addresses = networks.overlay(network).reserveAddresses(name, wanted);
@@ -33,17 +34,15 @@ final class Attachments {
         return reserved;
     }
 
-    /** Gives addresses that are reserved, of which Docker knows the one, to an endpoint. */
+    /** Creates an endpoint with the reserved addresses, which are identified by the one address that Docker knows. */
     Attachment create(String network, String endpoint, IpAddress address) {
         Optional<Attachment> before = find(endpoint);
         if (before.isPresent()) {
             return before.get();
         }
         Attachment created = findReserved(network, address)
-                .orElseThrow(
-                        () -> new IllegalStateException(
-                                "address " + address
-                                        + " was not reserved by this node, which may have started anew meanwhile: start the container again"))
+                .orElseThrow(() -> new IllegalStateException("address " + address
+                        + " is not reserved on this node, which may have restarted: start the container again"))
                 .endpoint(endpoint);
         state.put(created);
         return created;
@@ -61,20 +60,20 @@ final class Attachments {
     private Attachment require(String endpoint) {
         return find(endpoint)
                 .orElseThrow(() -> new IllegalStateException("endpoint " + endpoint
-                        + " is not known here, as this node has started anew meanwhile: start the container again"));
+                        + " is unknown because this node has restarted: start the container again"));
     }
 
     /**
-     * Attaches an endpoint for a container.
+     * Attaches an endpoint to its overlay network on behalf of a container.
      *
-     * @param sandbox the path that the container's network namespace is going to have
-     * @return the name of the interface that Docker is to move there
+     * @param sandbox the path at which Docker will mount the container's network namespace
+     * @return the name of the interface that Docker must move into that namespace
      */
     String join(String endpoint, String sandbox) throws IOException {
         return containers.attach(require(endpoint), sandbox);
     }
 
-    /** Has ports of this host lead to a container. */
+    /** Publishes host ports that forward to a container. */
     void publish(String endpoint, List<PortMapping> ports) throws IOException {
         find(endpoint).ifPresent(containers::prepare);
         if (!ports.isEmpty()) {
@@ -82,7 +81,7 @@ final class Attachments {
         }
     }
 
-    /** Closes the ports that lead to a container. */
+    /** Closes the published ports of a container. */
     void unpublish(String endpoint) throws IOException {
         Optional<Attachment> there = find(endpoint);
         if (there.isPresent()) {
@@ -90,7 +89,7 @@ final class Attachments {
         }
     }
 
-    /** Takes an endpoint out of its container. Does nothing if it is in none. */
+    /** Detaches an endpoint from its container. Does nothing if it is not attached. */
     void leave(String endpoint) throws IOException {
         Optional<Attachment> there = find(endpoint);
         if (there.isPresent()) {
@@ -100,7 +99,7 @@ final class Attachments {
         }
     }
 
-    /** Forgets an endpoint. Its addresses stay reserved until Docker releases them. */
+    /** Deletes an endpoint. Its addresses stay reserved until Docker releases them. */
     void delete(String endpoint) throws IOException {
         Optional<Attachment> there = find(endpoint);
         if (there.isPresent()) {
@@ -110,7 +109,7 @@ final class Attachments {
         }
     }
 
-    /** Frees the addresses of an endpoint. Does nothing if they are free. */
+    /** Releases the addresses of an endpoint. Does nothing if they are not reserved. */
     void release(String network, IpAddress address) throws IOException {
         Optional<Attachment> reserved = findReserved(network, address);
         if (reserved.isPresent()) {
@@ -118,13 +117,13 @@ final class Attachments {
         }
     }
 
-    /** Takes everything back that a container had. */
+    /** Detaches a container and releases all resources of the attachment. */
     void remove(Attachment attachment) throws IOException {
         containers.detach(attachment);
         state.remove(attachment);
         try {
             state.save();
-        } finally { // a full disk keeps no addresses from others
+        } finally { // release the addresses even if saving fails, for example on a full disk
             networks.overlay(attachment.network()).returnAddresses(attachment.reservation());
         }
     }

@@ -12,29 +12,33 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * The services that containers of this host stand behind: one for each further name that Docker and Compose give them, as far as there is room, and one of its own for a container that publishes
- * ports. Any thread; one change at a time.
+ * Manages the services of which this host's containers are backends. A container gets one service for each Docker or
+ * Compose alias, up to a limit, and a private service if it publishes ports. Thread-safe; changes are serialized.
  */
 final class ContainerServices {
-    /** As many as {@link io.dunlin.node.NetworkServices#assign} takes. */
+    /**
+     * The maximum number of services per container, which is the limit of
+     * {@link io.dunlin.node.NetworkServices#assign}.
+     */
     private static final int MOST = 9;
 
-    /** Ports that all hosts have. One service may be needed for the others. */
+    /** The maximum number of routing mesh ports per container. One service is kept for its host-local ports. */
     private static final int MOST_SHARED = MOST - 1;
 
-    /** Stands before the reservation in the name of the service that a container's ports lead to. */
+    /** The name prefix of the service for a container's host-local ports. The reservation name follows it. */
     private static final String PORTS = "ports-of-";
 
     private final ServedNames names = new ServedNames();
-    private final Map<String, Serving> serving = new HashMap<>(); // by reservation, under this
+    private final Map<String, Serving> serving = new HashMap<>(); // keyed by reservation; guarded by this
 
     private record Serving(OverlayNetwork network, List<String> services, Map<PortMapping, OpenPort> ports) {}
 
     /**
-     * Brings a container's services and ports to what it has now.
+     * Reconciles a container's services and published ports with its attachment.
      *
-     * @param isMesh whether all hosts have the ports that it publishes
-     * @param isThere whether the container is still attached. It may end at any moment, and nobody would take its services back after {@link #end}
+     * @param isMesh whether the network publishes ports on all hosts (routing mesh)
+     * @param isThere tests whether the container is still attached. It can stop at any time, and services added after
+     *     {@link #end} would never be removed
      */
     synchronized void serve(OverlayNetwork network, Attachment container, boolean isMesh, BooleanSupplier isThere)
             throws IOException {
@@ -54,7 +58,8 @@ final class ContainerServices {
             }
         }
         List<String> called = services.stream().map(ServiceSpec::name).toList();
-        if (!called.isEmpty() || !before.services().isEmpty()) { // others may say what a container without names serves
+        // leave a container without aliases alone: its services may be assigned elsewhere
+        if (!called.isEmpty() || !before.services().isEmpty()) {
             network.services().assign(container.name(), called);
         }
         close(before, port -> !own.contains(port));
@@ -70,7 +75,11 @@ final class ContainerServices {
         before.services().removeAll(gone);
     }
 
-    /** @param own ports that lead to this container alone */
+    /**
+     * Returns the services that a container should back.
+     *
+     * @param own the host-local ports, which forward only to this container
+     */
     private static List<ServiceSpec> services(Attachment container, List<PortMapping> own) {
         var services = new ArrayList<ServiceSpec>();
         if (!own.isEmpty()) {
@@ -82,8 +91,9 @@ final class ContainerServices {
                 .forEach(services::add);
         int shared = container.ports().size() - own.size();
         if (shared > MOST_SHARED) {
-            throw new IllegalArgumentException("container " + container.name() + " publishes " + shared
-                    + " ports: allowed are " + MOST_SHARED + " in a network with --opt mesh, and any number without");
+            throw new IllegalArgumentException(
+                    "container " + container.name() + " publishes " + shared + " ports: the maximum is " + MOST_SHARED
+                            + " in a network with --opt mesh; other networks have no limit");
         }
         container.services().stream()
                 .filter(LegalName::isLegal)
@@ -117,7 +127,7 @@ final class ContainerServices {
         }
     }
 
-    /** A container ends. */
+    /** Closes the ports and releases the services of a container that is stopping. */
     synchronized void end(String reservation) throws IOException {
         Serving ended = serving.remove(reservation);
         if (ended != null) {

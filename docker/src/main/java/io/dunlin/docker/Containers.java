@@ -18,14 +18,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The containers that are attached to overlay networks. Docker's daemon moves their devices, and names and configures them. What it tells no driver is asked of it once a container has
- * started. Any thread.
+ * Tracks the containers that are attached to overlay networks. The Docker daemon moves, renames and configures their
+ * interfaces. Details that Docker does not pass to drivers are queried from the Engine API after a container has
+ * started. Thread-safe.
  */
 final class Containers {
     private static final int SHORT_ID = 8;
     private static final int LONGEST_NAME = 63;
 
-    /** As Docker calls a container's interface, and the next one eth1. */
+    /** Docker's name for a container's first interface. */
     private static final String FIRST_DEVICE = "eth0";
 
     private static final Duration START = Duration.ofMinutes(2);
@@ -37,10 +38,10 @@ final class Containers {
     private final ContainerServices services;
     private final ContainerDns dns;
 
-    /** By the names of their reservations. */
+    /** The attached endpoints, keyed by reservation name. */
     private final Map<String, Endpoint> attached = new ConcurrentHashMap<>();
 
-    /** Containers that lack further names or ports. The same. */
+    /** The containers whose aliases or ports could not be set up, keyed by reservation name. */
     private final Map<String, Lack> lacking = new ConcurrentHashMap<>();
 
     private record Lack(String message, Runnable again) {}
@@ -55,12 +56,12 @@ final class Containers {
     }
 
     /**
-     * Attaches a container that is being started.
+     * Attaches a container that is starting.
      *
-     * @return the name of its device, in the node's own namespace
+     * @return the name of its interface, which is still in the node's network namespace
      */
     String attach(Attachment created, String sandbox) throws IOException {
-        detach(created); // an earlier call whose answer was lost
+        detach(created); // undo an earlier call whose response was lost
         OverlayNetwork overlay = networks.overlay(created.network());
         Map<String, Engine.Attached> known =
                 engine.network(created.network()).map(Engine.Network::attached).orElse(Map.of());
@@ -83,7 +84,10 @@ final class Containers {
         return new ContainerDns.Member(joined.name(), joined.sandbox(), joined.network(), overlay, joined.services());
     }
 
-    /** Names a container as Docker does, if the name is legal and free. One that was renamed keeps the name that it was started with. */
+    /**
+     * Returns the container's name in the overlay network: its Docker name if that is valid and unused, or otherwise a
+     * derived name. A renamed container keeps the name with which it started.
+     */
     private String nameInNetwork(String container, Attachment created, Map<String, Engine.Attached> known)
             throws IOException {
         if (!LegalName.isLegal(container)) {
@@ -97,16 +101,16 @@ final class Containers {
         }
         if (known.containsKey(namesake.get().endpoint())) {
             String other = distinct(container, created);
-            lines.accept("container " + container + " is called " + other
-                    + " in its network: one that was renamed has its name there, until that is started again");
+            lines.accept("container " + container + " is named " + other
+                    + " in its network: a renamed container keeps the original name until it is restarted");
             return other;
         }
-        detach(namesake.get()); // Docker has removed it without a word
+        detach(namesake.get()); // Docker removed that container without notifying the driver
         state.put(namesake.get().left());
         return container;
     }
 
-    /** A legal name that no other container has. */
+    /** Returns a valid name that includes the endpoint ID, and is therefore unique. */
     private static String distinct(String name, Attachment created) {
         String endpoint = shortId(created);
         String legal = name.substring(0, Math.min(LONGEST_NAME - 1 - SHORT_ID, name.length())) + "-" + endpoint;
@@ -118,7 +122,7 @@ final class Containers {
                 .substring(0, Math.min(SHORT_ID, created.endpoint().length()));
     }
 
-    /** A container's endpoint, in the namespace that Docker made for it. */
+    /** Returns the specification of a container's endpoint in the namespace that Docker created for it. */
     static EndpointSpec spec(Attachment joined) {
         EndpointSpec spec = EndpointSpec.named(joined.name()).namespace(joined.sandbox());
         for (IpAddress address : joined.addresses()) {
@@ -133,14 +137,14 @@ final class Containers {
         return overlay.spec().isInternal() ? options : options.gatewayUnlessRouted();
     }
 
-    /** Learns a container's further names, and what its interface is called. */
+    /** Waits until a container has started, and then applies its aliases and records its interface name. */
     private void settle(String container, Attachment joined) {
         try {
             Engine.Container started = engine.container(container, START);
             List<String> aliases = started.aliases().getOrDefault(joined.network(), List.of());
             Endpoint endpoint = attached.get(joined.reservation());
             if (endpoint == null) {
-                return; // it has ended meanwhile
+                return; // the container has already stopped
             }
             dns.started(joined.reservation(), started.pid(), aliases);
             String device = endpoint.interfaceName();
@@ -157,15 +161,18 @@ final class Containers {
     }
 
     private void lacks(Attachment joined, Exception failure, Runnable again) {
-        var lack = new Lack(
-                "container " + joined.name() + " lacks further names or ports: " + failure.getMessage(), again);
+        var lack =
+                new Lack("container " + joined.name() + " is missing aliases or ports: " + failure.getMessage(), again);
         Lack before = lacking.put(joined.reservation(), lack);
         if (before == null || !before.message().equals(lack.message())) {
             lines.accept(lack.message());
         }
     }
 
-    /** Tries again to give containers what they lack. The network's owner may not have answered, or Docker's daemon. */
+    /**
+     * Retries incomplete container setups. They may have failed because the network's owner or the Docker daemon did
+     * not respond.
+     */
     void complete() {
         dns.retry();
         lacking.forEach((reservation, lack) -> {
@@ -177,7 +184,7 @@ final class Containers {
         });
     }
 
-    /** Lists what is wrong with the containers that are attached now. */
+    /** Returns the current problems of the attached containers. */
     List<String> troubles() {
         var troubles = new ArrayList<>(dns.troubles());
         lacking.forEach((reservation, lack) -> {
@@ -188,12 +195,15 @@ final class Containers {
         return List.copyOf(troubles);
     }
 
-    /** Docker waits for the driver during this call, so a DNS proxy that starts now precedes the container's program. */
+    /**
+     * Starts the container's DNS proxy if possible. Docker waits for the driver during this call, so the proxy starts
+     * before the container's process.
+     */
     void prepare(Attachment joined) {
         dns.prepare(joined.sandbox());
     }
 
-    /** Has a container stand behind its services, as they are now. */
+    /** Makes a container a backend of its current services. */
     private void serve(String reservation) throws IOException {
         Optional<Attachment> now = state.find(each -> each.reservation().equals(reservation));
         if (now.isPresent() && now.get().isJoined()) {
@@ -207,9 +217,9 @@ final class Containers {
     }
 
     /**
-     * Has these ports of the host lead to a container, and no others.
+     * Replaces the published ports of a container.
      *
-     * @throws IOException if another program has one
+     * @throws IOException if another program is using one of the ports
      */
     void publish(Attachment joined, List<PortMapping> ports) throws IOException {
         state.change(joined.reservation(), now -> now.ports(ports));
@@ -217,7 +227,7 @@ final class Containers {
         serve(joined.reservation());
     }
 
-    /** Takes a container out of its network. Does nothing if it is in none. */
+    /** Detaches a container from its network. Does nothing if it is not attached. */
     void detach(Attachment attachment) throws IOException {
         Endpoint before = attached.remove(attachment.reservation());
         dns.leave(attachment.reservation());
@@ -230,7 +240,10 @@ final class Containers {
         }
     }
 
-    /** Whether a container has lost its interface, as when its network was closed, and opened anew with other settings. */
+    /**
+     * Returns whether a container has lost its interface, for example because its network was recreated with different
+     * settings.
+     */
     boolean isCutOff(Attachment joined) {
         Endpoint endpoint = attached.get(joined.reservation());
         try {
@@ -241,15 +254,15 @@ final class Containers {
     }
 
     /**
-     * Attaches a container again that ran on without its network.
+     * Reattaches a container that kept running while its network was unavailable.
      *
-     * @param place where it is: {@link #spec}, perhaps found by a process
+     * @param place the endpoint from {@link #spec}, whose namespace may be identified by a process ID
      */
     void attachAgain(Attachment joined, EndpointSpec place) throws IOException {
         OverlayNetwork overlay = networks.overlay(joined.network());
         attached.put(joined.reservation(), overlay.attach(place, options(joined, overlay)));
         dns.join(joined.reservation(), member(joined, overlay));
-        if (!state.attachments().contains(joined)) { // Docker has removed it meanwhile
+        if (!state.attachments().contains(joined)) { // Docker removed the container in the meantime
             detach(joined);
             if (state.find(each -> each.reservation().equals(joined.reservation()))
                     .isEmpty()) {
@@ -259,8 +272,8 @@ final class Containers {
         }
         long pid = place.place() instanceof EndpointSpec.Place.NamespacePid process ? process.pid() : 0;
         dns.started(joined.reservation(), pid, joined.services());
-        lines.accept("container " + joined.name() + " is attached again: " + joined.addresses());
-        if (joined.device().isEmpty()) { // the node ended before it knew more
+        lines.accept("container " + joined.name() + " is reattached: " + joined.addresses());
+        if (joined.device().isEmpty()) { // the node stopped before the container's setup was complete
             Thread.ofVirtual().name("docker-settle").start(() -> settle(joined.name(), joined));
             return;
         }

@@ -5,13 +5,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * A network of Docker's on this host.
+ * A Docker network on this host.
  *
- * @param id that Docker gave it
- * @param pool the id of its address pool: {@link AddressPool}
- * @param name of the overlay network that it is; empty: it is not known yet, as Docker names a network after it has made it
- * @param isMesh whether all hosts have the ports that its containers publish
- * @param mtu the largest inner packet in bytes; 0: what the underlay leaves
+ * @param id Docker's network ID
+ * @param pool the ID of its {@link AddressPool}
+ * @param name the name of the corresponding overlay network, or empty if not yet known. Docker reveals the name only
+ *     after it has created the network
+ * @param isMesh whether the ports that its containers publish are opened on all hosts (routing mesh)
+ * @param mtu the MTU of the overlay in bytes, or 0 to derive it from the underlay
  */
 record DockerNetwork(
         String id, String pool, String name, boolean isEncrypted, boolean isInternal, boolean isMesh, int mtu) {

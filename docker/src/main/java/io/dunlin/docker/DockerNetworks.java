@@ -13,11 +13,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Docker's networks on this host, each of which is an overlay network of the same name. Docker tells its drivers no names, so the name is asked of its daemon, which knows it as soon as the
- * network is made. Any thread.
+ * Maps each Docker network on this host to the overlay network of the same name. Docker does not pass network names to
+ * drivers, so the name is queried from the Engine API once the network has been created. Thread-safe.
  */
 final class DockerNetworks {
-    /** The daemon knows a network some milliseconds after it had its driver create it. */
+    /**
+     * The interval between queries for a new network's name. The daemon lists a network a few milliseconds after the
+     * driver has created it.
+     */
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     private static final int LOOKS = 500;
@@ -28,7 +31,7 @@ final class DockerNetworks {
     private final Participation participation;
     private final Consumer<String> lines;
 
-    /** Networks whose published ports are kept open here, by their ids. */
+    /** The networks whose routing mesh ports this node keeps open, keyed by Docker network ID. */
     private final Map<String, OverlayNetwork> mesh = new ConcurrentHashMap<>();
 
     private volatile boolean isClosed;
@@ -40,18 +43,22 @@ final class DockerNetworks {
         this.lines = lines;
     }
 
-    /** @throws IllegalStateException if another network of this host has the subnet */
+    /**
+     * Records a new network, and joins its overlay network in the background.
+     *
+     * @throws IllegalStateException if another network on this host has the same subnet
+     */
     void create(DockerNetwork network) throws IOException {
         Optional<DockerNetwork> other =
                 byPool(network.pool()).filter(there -> !there.id().equals(network.id()));
         if (other.isPresent()) {
-            throw new IllegalStateException("subnet " + network.pool() + " is that of Docker's network "
-                    + other.get().name() + " on this host: leave --subnet out, or remove that network");
+            throw new IllegalStateException("subnet " + network.pool() + " is already used by Docker network "
+                    + other.get().name() + " on this host: omit --subnet, or remove that network");
         }
         state.put(network);
         try {
             state.save();
-        } catch (IOException e) { // Docker will not have it, and may try again with the same subnet
+        } catch (IOException e) { // Docker will discard the network, and may retry with the same subnet
             state.removeNetwork(network.id());
             throw e;
         }
@@ -59,8 +66,8 @@ final class DockerNetworks {
     }
 
     /**
-     * Takes part in a network before it has containers: what is wrong with it is said early. One with a mesh is looked after until it is removed, as this host is to have its ports even without a
-     * container.
+     * Joins a network before it has containers, so that problems are reported early. A routing mesh network is rejoined
+     * periodically until it is removed, because this host must open its ports even without a local container.
      */
     private void attend(DockerNetwork network) {
         String trouble = join(network, "");
@@ -71,10 +78,10 @@ final class DockerNetworks {
     }
 
     /**
-     * Takes part in a network, unless it is removed.
+     * Joins a network, unless it has been removed.
      *
-     * @param said why that could not be at the last time
-     * @return why it cannot be now; empty: it can
+     * @param said the error of the previous attempt, which is not logged again
+     * @return the error of this attempt, or an empty string on success
      */
     private String join(DockerNetwork network, String said) {
         try {
@@ -86,14 +93,14 @@ final class DockerNetworks {
         } catch (IOException | RuntimeException e) {
             String why = String.valueOf(e.getMessage());
             if (!why.equals(said)) {
-                lines.accept("Docker's network " + network.id() + " waits"
-                        + (network.isMesh() ? "" : " for its first container") + ": " + why);
+                lines.accept("cannot join Docker network " + network.id() + " yet"
+                        + (network.isMesh() ? "" : " (will retry when its first container starts)") + ": " + why);
             }
             return why;
         }
     }
 
-    /** Returns when the daemon can name a network that has no name here, or after a while. */
+    /** Waits, for a limited time, until the daemon can report the name of a network whose name is still unknown. */
     private void awaitName(String id) throws IOException {
         for (int i = 0; i < LOOKS; i++) {
             boolean isNameless = state.network(id)
@@ -106,7 +113,7 @@ final class DockerNetworks {
         }
     }
 
-    /** Takes part in the networks that were there before the node started. Does not wait. */
+    /** Rejoins the networks that existed before the node started. Does not block. */
     void restore() {
         state.networks()
                 .forEach(network -> Thread.ofVirtual().name("docker-network").start(() -> attend(network)));
@@ -118,7 +125,10 @@ final class DockerNetworks {
                 .findFirst();
     }
 
-    /** Does nothing if there is no such network. */
+    /**
+     * Removes a network, and leaves its overlay network unless another Docker network uses it. Does nothing if there is
+     * no such network.
+     */
     void delete(String id) throws IOException {
         Optional<DockerNetwork> network = state.network(id);
         if (network.isEmpty()) {
@@ -134,23 +144,27 @@ final class DockerNetworks {
         }
     }
 
-    /** Opens and closes no more ports. Those that are open end with the node. */
+    /** Stops reconciling routing mesh ports. Ports that are still open are closed with the node. */
     void close() {
         isClosed = true;
     }
 
-    /** @param network as Docker's call names it */
+    /**
+     * Returns the exception for a network that this node does not know.
+     *
+     * @param network the network as identified in Docker's request
+     */
     static IllegalStateException unknown(String network) {
         return new IllegalStateException(
                 "network " + network
-                        + " is not known here, as if this node had lost its state directory: docker network rm it, and create it anew");
+                        + " is unknown to this node, which may have lost its state directory: remove it with docker network rm, and create it again");
     }
 
     DockerNetwork require(String id) {
         return state.network(id).orElseThrow(() -> unknown(id));
     }
 
-    /** Returns the overlay network that one of Docker's is. The node takes part in it from now on. */
+    /** Returns the overlay network for a Docker network, joining it if necessary. */
     OverlayNetwork overlay(String id) throws IOException {
         DockerNetwork network = named(require(id));
         NetworkSpec spec = NetworkSpec.named(network.name()).mtu(network.mtu());
@@ -166,9 +180,10 @@ final class DockerNetworks {
                     "network \"" + network.name() + "\" of this cluster has "
                             + there.subnets() + (there.isEncrypted() ? ", encrypted" : ", not encrypted")
                             + (there.isInternal() ? ", internal" : ", not internal")
-                            + ", and Docker's of that name was created otherwise: create that one anew without --subnet, --internal and --opt encrypted, or under another name");
+                            + ", but the Docker network of that name has different settings: recreate it without --subnet, --internal and --opt encrypted, or under another name");
         }
-        if (network.isMesh() && !joined.equals(mesh.put(id, joined))) { // new, or opened anew with other settings
+        // the network is new, or was recreated with different settings
+        if (network.isMesh() && !joined.equals(mesh.put(id, joined))) {
             MeshPorts.keep(joined, () -> !isClosed && joined.equals(mesh.get(id)), lines);
         }
         return joined;
@@ -179,13 +194,15 @@ final class DockerNetworks {
             return network;
         }
         String name = engine.network(network.id())
-                .orElseThrow(() -> new IOException("Docker's daemon does not know its network " + network.id()
-                        + ": is another daemon's socket beside its plugins? (\"docker\" in the node's file)"))
+                .orElseThrow(
+                        () -> new IOException(
+                                "the Docker daemon does not know its network " + network.id()
+                                        + ": check that the socket and the plugin directory belong to the same daemon (\"docker\" in the configuration file)"))
                 .name();
         DockerNetwork named = network.named(name);
         state.put(named);
         state.save();
-        lines.accept("Docker's network " + name + " is the overlay network of that name");
+        lines.accept("Docker network " + name + " is mapped to the overlay network of the same name");
         return named;
     }
 }

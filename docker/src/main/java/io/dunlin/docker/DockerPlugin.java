@@ -15,9 +15,12 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Has Docker's containers attached to a node's overlay networks: {@code docker network create -d dunlin --ipam-driver dunlin backend}. */
+/**
+ * A Docker network and IPAM plugin that attaches containers to a node's overlay networks: {@code docker network create
+ * -d dunlin --ipam-driver dunlin backend}.
+ */
 public final class DockerPlugin implements AutoCloseable {
-    /** Where Docker's daemon has its socket and looks for plugins, unless it is told otherwise. */
+    /** The default runtime directory, which holds the Docker daemon's socket and plugin directory. */
     public static final Path RUN = Path.of("/run");
 
     private static final String NETWORK = "NetworkDriver.";
@@ -35,14 +38,14 @@ public final class DockerPlugin implements AutoCloseable {
     private final Consumer<String> lines;
 
     /**
-     * Begins to listen for Docker's daemon, which need not be there yet.
+     * Starts listening for requests from the Docker daemon, which need not be running yet.
      *
-     * @param participation has the node take part in networks
-     * @param run the run-time directory of Docker's daemon: its socket is {@code docker.sock} there, and plugins are in {@code docker/plugins}
-     * @param state the file by which containers are found again that run on while the node starts anew
-     * @param random that several threads may use
-     * @param lines gets one for each change, for people; any thread
-     * @throws IOException if the socket cannot be made, or the file not be read
+     * @param participation joins and leaves overlay networks on behalf of the plugin
+     * @param run the Docker daemon's runtime directory, which contains {@code docker.sock} and {@code docker/plugins}
+     * @param state the state file, used to reattach containers that keep running while the node restarts
+     * @param random a thread-safe random generator
+     * @param lines receives a human-readable log line for each change; may be called from any thread
+     * @throws IOException if the socket cannot be created, or the state file cannot be read
      */
     public static DockerPlugin start(
             Participation participation, Path run, Path state, RandomGenerator random, Consumer<String> lines)
@@ -67,7 +70,7 @@ public final class DockerPlugin implements AutoCloseable {
         this.ipam = new IpamDriver(networks, attachments, random);
         Path socket = run.resolve("docker/plugins/dunlin.sock");
         this.server = new PluginServer(socket, this::answer, random);
-        lines.accept("Docker's driver dunlin at " + socket);
+        lines.accept("Docker driver dunlin is listening at " + socket);
         networks.restore();
         returning.start();
         tidying.start();
@@ -103,8 +106,8 @@ public final class DockerPlugin implements AutoCloseable {
         state.close();
         try {
             server.close();
-        } catch (IOException e) { // its file stays, and the next node takes it over
-            lines.accept("Docker's driver left something behind: " + e.getMessage());
+        } catch (IOException e) { // the socket file remains, and is replaced on the next start
+            lines.accept("cannot clean up the Docker driver: " + e.getMessage());
         }
     }
 }

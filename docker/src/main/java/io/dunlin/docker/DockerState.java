@@ -18,25 +18,30 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Docker's networks on this host, and what containers have in them, in memory and in a file. The node brings containers back by it when it starts anew, while they run on. Any thread.
+ * The Docker networks on this host and their container attachments, held in memory and persisted to a file. After a
+ * restart, the node uses it to reattach containers that kept running. Thread-safe.
  */
 final class DockerState {
-    /** This number says how the file is written. A later program reads earlier ones too. */
+    /** The version of the file format. Later releases also read earlier versions. */
     private static final int VERSION = 1;
 
     private static final int LONGEST = 1 << 24;
-    private static final String WITHOUT_IT = "remove it, and create Docker's networks anew";
+    private static final String WITHOUT_IT = "delete it and recreate the Docker networks";
 
     private static final JsonMapper JSON = new JsonMapper();
 
     private final PrivateFile file;
 
-    // under this
+    // guarded by this
     private boolean isClosed;
     private final Map<String, DockerNetwork> networks = new LinkedHashMap<>();
-    private final Map<String, Attachment> attachments = new LinkedHashMap<>(); // by reservation
+    private final Map<String, Attachment> attachments = new LinkedHashMap<>(); // keyed by reservation
 
-    /** @throws IOException the file cannot be read, and why */
+    /**
+     * Loads the state from {@code path}, if the file exists.
+     *
+     * @throws IOException if the file cannot be read or is corrupt
+     */
     DockerState(Path path) throws IOException {
         Path directory = path.toAbsolutePath().getParent();
         if (directory != null) {
@@ -58,8 +63,8 @@ final class DockerState {
     private void read(JsonNode json) throws IOException {
         int version = json.path("version").asInt();
         if (version < 1 || version > VERSION) {
-            throw new IOException("this is of version " + version + ", and this program reads up to " + VERSION
-                    + ": run the later program, or " + WITHOUT_IT);
+            throw new IOException("unsupported format version " + version + " (this release reads up to " + VERSION
+                    + "): run a newer release, or " + WITHOUT_IT);
         }
         json.path("networks").forEach(each -> put(DockerNetwork.of(each)));
         json.path("attachments").forEach(each -> put(Attachment.of(each)));
@@ -73,7 +78,7 @@ final class DockerState {
         attachments.put(attachment.reservation(), attachment);
     }
 
-    /** Changes an attachment, if it is still there. */
+    /** Updates an attachment, if it still exists. */
     synchronized void change(String reservation, UnaryOperator<Attachment> step) {
         attachments.computeIfPresent(reservation, (_, there) -> step.apply(there));
     }
@@ -102,12 +107,15 @@ final class DockerState {
         return attachments.values().stream().filter(wanted).findFirst();
     }
 
-    /** Leaves the file to the next node. */
+    /** Stops writing the file, so that it is preserved for the next start of the node. */
     synchronized void close() {
         isClosed = true;
     }
 
-    /** Writes the file. What has no place in a container yet is left out: if the node ends now, Docker begins anew with it. */
+    /**
+     * Writes the file. Attachments that have not joined a container are omitted, because Docker starts them over if the
+     * node stops at that point.
+     */
     synchronized void save() throws IOException {
         if (isClosed) {
             return;

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Docker's calls {@code IpamDriver.…}: containers get the addresses that the cluster grants. Unknown fields are passed over. */
+/**
+ * Handles Docker's {@code IpamDriver.*} requests, so that containers get addresses allocated by the cluster. Unknown
+ * fields are ignored.
+ */
 final class IpamDriver {
     private static final String GATEWAY = "com.docker.network.gateway";
 
@@ -25,9 +28,9 @@ final class IpamDriver {
     }
 
     /**
-     * Answers a call.
+     * Handles a request.
      *
-     * @return empty: there is no such call
+     * @return the response, or empty if the method is unknown
      */
     Optional<ObjectNode> answer(String call, JsonNode request) throws IOException {
         return switch (call) {
@@ -58,11 +61,11 @@ final class IpamDriver {
     private ObjectNode requestPool(JsonNode request) {
         if (request.path("V6").asBoolean() || request.path("Pool").asText().contains(":")) {
             throw new IllegalArgumentException(
-                    "containers get the IPv6 addresses that the network has in the cluster: leave --ipv6 and its subnet out");
+                    "containers get IPv6 addresses from the network's subnet in the cluster: omit --ipv6 and the IPv6 subnet");
         }
         if (!request.path("SubPool").asText().isEmpty()) {
             throw new IllegalArgumentException(
-                    "the cluster chooses addresses out of the whole subnet, for all hosts: leave --ip-range out");
+                    "the cluster allocates addresses from the whole subnet for all hosts: omit --ip-range");
         }
         String subnet = request.path("Pool").asText();
         AddressPool pool = subnet.isEmpty() ? AddressPool.any(random) : AddressPool.of(Cidr.parse(subnet));
@@ -76,14 +79,14 @@ final class IpamDriver {
         String address = request.path("Address").asText();
         Optional<IpAddress> wanted = address.isEmpty() ? Optional.empty() : Optional.of(IpAddress.parse(address));
         Optional<DockerNetwork> network = networks.byPool(pool.id());
-        if (network.isEmpty()) { // it is being created, with a gateway or others that a person named
-            if (wanted.isEmpty()) { // for a container
+        if (network.isEmpty()) { // the network is being created, with a user-specified gateway or auxiliary address
+            if (wanted.isEmpty()) { // a request for a container, so the network should exist
                 throw DockerNetworks.unknown("with address pool " + pool.id());
             }
             if (!pool.isGateway(wanted.get())) {
                 throw new IllegalArgumentException(wanted.get()
-                        + " cannot be set aside: allowed is the gateway "
-                        + pool.gateway().split("/", 2)[0] + ", which may be left out as well");
+                        + " cannot be reserved: only the gateway "
+                        + pool.gateway().split("/", 2)[0] + " can be specified, and it is optional");
             }
             return object().put("Address", pool.gateway());
         }

@@ -20,21 +20,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The routing mesh of a network: all hosts have the ports that containers publish on any of them. A published port is a service whose name says which, so every node hears of it as of any
- * other service, and opens the port. Containers that publish the same port are its backends.
+ * The routing mesh of a network: a port that a container publishes is opened on every host. Each published port is
+ * represented by a service whose name encodes the port, so every node learns of it through service discovery and opens
+ * the port. Containers that publish the same port are the backends of that service.
  */
 final class MeshPorts {
     private static final Pattern NAME = Pattern.compile("published-(\\d{1,5})-(tcp|udp)");
 
-    /** For a port that could not be had: another program may let go of it. */
+    /** The interval between attempts to open a port, which another program may release in the meantime. */
     private static final long AGAIN_SECONDS = 5;
 
     private final OverlayNetwork network;
     private final BooleanSupplier isWanted;
     private final Consumer<String> lines;
     private final Semaphore news = new Semaphore(1);
-    private final Map<String, OpenPort> open = new HashMap<>(); // for the thread alone
-    private final Map<String, String> said = new HashMap<>(); // the same
+    private final Map<String, OpenPort> open = new HashMap<>(); // confined to the reconciler thread
+    // last error per service; confined to the reconciler thread
+    private final Map<String, String> said = new HashMap<>();
 
     private MeshPorts(OverlayNetwork network, BooleanSupplier isWanted, Consumer<String> lines) {
         this.network = network;
@@ -42,7 +44,7 @@ final class MeshPorts {
         this.lines = lines;
     }
 
-    /** Keeps the ports open that a network publishes, for as long as that is wanted. */
+    /** Starts a thread that keeps a network's published ports open while {@code isWanted} returns true. */
     static void keep(OverlayNetwork network, BooleanSupplier isWanted, Consumer<String> lines) {
         var ports = new MeshPorts(network, isWanted, lines);
         AutoCloseable watch = network.services().watch((name, _) -> {
@@ -53,18 +55,21 @@ final class MeshPorts {
         Thread.ofVirtual().name("docker-mesh").start(() -> ports.run(watch));
     }
 
-    /** Whether a port is all hosts', and not that of the container's host alone. Services have no ports of SCTP. */
+    /**
+     * Returns whether a port is published on all hosts rather than only on the container's host. SCTP ports never are,
+     * because services do not support SCTP.
+     */
     static boolean isShared(PortMapping port) {
         return port.address().isEmpty() && port.published() != 0 && port.protocol() != IpProtocol.SCTP;
     }
 
     /**
-     * The service that stands for a published port.
+     * Returns the service that represents a published port.
      *
-     * @throws IllegalArgumentException if nodes publish no such port
+     * @throws IllegalArgumentException if the port cannot be published
      */
     static ServiceSpec service(PortMapping port) {
-        var _ = new PublishedPort(port.protocol(), null, port.published(), port.target(), false); // checks it
+        var _ = new PublishedPort(port.protocol(), null, port.published(), port.target(), false); // validates the port
         String protocol = port.protocol() == IpProtocol.UDP ? "udp" : "tcp";
         return ServiceSpec.named("published-" + port.published() + "-" + protocol)
                 .port(ServicePort.parse(port.target() + "/" + protocol));
@@ -83,8 +88,8 @@ final class MeshPorts {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            lines.accept(
-                    "published ports of network " + network.spec().name() + " stay as they are: " + e.getMessage());
+            lines.accept("the published ports of network " + network.spec().name() + " will not be updated: "
+                    + e.getMessage());
         }
     }
 
@@ -94,7 +99,7 @@ final class MeshPorts {
             portOf(service.spec()).ifPresent(port -> wanted.put(service.spec().name(), port));
         }
         Map.copyOf(open).forEach((service, port) -> {
-            boolean isRight = port.port().equals(wanted.get(service)); // which may lead elsewhere by now
+            boolean isRight = port.port().equals(wanted.get(service)); // the target port may have changed
             if (!isRight || port.trouble().isPresent()) {
                 close(service);
             }
@@ -116,7 +121,7 @@ final class MeshPorts {
             return Optional.of(
                     new PublishedPort(port.protocol(), null, Integer.parseInt(name.group(1)), port.port(), false));
         } catch (IllegalArgumentException e) {
-            return Optional.empty(); // no port that nodes publish
+            return Optional.empty(); // the name does not denote a valid port
         }
     }
 
@@ -127,7 +132,7 @@ final class MeshPorts {
         } catch (IOException | RuntimeException e) {
             String why = String.valueOf(e.getMessage());
             if (!why.equals(said.put(service, why))) {
-                lines.accept("port " + port.published() + " waits: " + why);
+                lines.accept("cannot open port " + port.published() + " yet: " + why);
             }
         }
     }
@@ -139,7 +144,7 @@ final class MeshPorts {
                 port.close();
             }
         } catch (IOException e) {
-            lines.accept("port of " + service + " left something behind: " + e.getMessage());
+            lines.accept("cannot close the port of " + service + ": " + e.getMessage());
         }
     }
 }

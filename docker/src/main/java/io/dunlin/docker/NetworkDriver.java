@@ -9,7 +9,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Docker's calls {@code NetworkDriver.…}, as libnetwork's remote driver makes them. Unknown fields are passed over. */
+/** Handles the {@code NetworkDriver.*} requests of libnetwork's remote driver. Unknown fields are ignored. */
 final class NetworkDriver {
     private static final String GENERIC = "com.docker.network.generic";
     private static final String PORTS = "com.docker.network.portmap";
@@ -26,9 +26,9 @@ final class NetworkDriver {
     }
 
     /**
-     * Answers a call.
+     * Handles a request.
      *
-     * @return empty: there is no such call
+     * @return the response, or empty if the method is unknown
      */
     Optional<ObjectNode> answer(String call, JsonNode request) throws IOException {
         String network = request.path("NetworkID").asText();
@@ -76,7 +76,7 @@ final class NetworkDriver {
     private void create(String id, JsonNode request) throws IOException {
         JsonNode ipv4 = request.path("IPv4Data").path(0);
         if (!ipv4.path("AddressSpace").asText().equals(AddressPool.SPACE)) {
-            throw new IllegalArgumentException("each host's Docker would give out the same addresses" + WITH_POOLS);
+            throw new IllegalArgumentException("Docker would allocate the same addresses on every host" + WITH_POOLS);
         }
         JsonNode options = request.path("Options");
         JsonNode given = options.path(GENERIC);
@@ -91,7 +91,10 @@ final class NetworkDriver {
                 given.path("mtu").asInt()));
     }
 
-    /** An option without a value, as {@code --opt mesh} has none, is an empty text. */
+    /**
+     * Returns whether a boolean option is enabled. An option without a value, such as {@code --opt mesh}, arrives as an
+     * empty string.
+     */
     private static boolean isGiven(JsonNode options, String name) {
         return options.has(name) && !options.path(name).asText().equals("false");
     }
@@ -99,7 +102,7 @@ final class NetworkDriver {
     private ObjectNode createEndpoint(String network, String endpoint, JsonNode asked) throws IOException {
         if (!asked.path("MacAddress").asText().isEmpty()) {
             throw new IllegalArgumentException(
-                    "containers have no MAC address in an overlay network, which carries IP alone: leave --mac-address out");
+                    "containers have no MAC address in an overlay network, which carries only IP: omit --mac-address");
         }
         String address = asked.path("Address").asText();
         IpAddress given = IpAddress.parse(address.split("/", 2)[0]);
@@ -107,7 +110,7 @@ final class NetworkDriver {
         OverlayNetwork overlay = networks.overlay(network);
         ObjectNode chosen = object();
         for (IpAddress each : created.addresses()) {
-            if (!given.equals(each)) { // what Docker has chosen is not to be said again
+            if (!given.equals(each)) { // the response must not repeat an address that Docker supplied
                 chosen.put(each.isIpv4() ? "Address" : "AddressIPv6", withPrefix(overlay, each));
             }
         }

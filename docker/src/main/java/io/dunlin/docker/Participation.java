@@ -6,21 +6,27 @@ import io.dunlin.node.OverlayNode;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Has a node take part in the overlay networks that Docker's networks on its host are. Any thread. */
+/**
+ * Joins and leaves the overlay networks that correspond to the Docker networks on a node's host. Implementations must
+ * be thread-safe.
+ */
 public interface Participation {
     /**
-     * Returns the network of that name. The node takes part in it from now on, if it did not before.
+     * Returns the network with the given name, joining it if the node has not already done so.
      *
-     * @throws IOException if that cannot be now
-     * @throws IllegalArgumentException if it can never be
-     * @throws IllegalStateException if there is another network of that name
+     * @throws IOException if the network cannot be joined at the moment
+     * @throws IllegalArgumentException if the specification is invalid
+     * @throws IllegalStateException if a different network has the same name
      */
     OverlayNetwork join(NetworkSpec network) throws IOException;
 
-    /** Docker has no more use for a network that {@link #join} was called for. */
+    /** Called when Docker has stopped using a network that was passed to {@link #join}. */
     void leave(String network) throws IOException;
 
-    /** A node whose networks nobody else looks after. It stays in networks that it was part of before. */
+    /**
+     * Returns an implementation for a node whose networks are not managed by anything else. The node never leaves a
+     * network that it has joined.
+     */
     static Participation of(OverlayNode node) {
         return new Participation() {
             @Override

@@ -17,29 +17,30 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Takes calls from Docker's daemon: {@code POST /DRIVER.CALL} with JSON, one for each connection. What cannot be done is answered with the reason, which Docker shows to whoever asked for it.
+ * Serves the Docker daemon's plugin requests: {@code POST /DRIVER.CALL} with a JSON body, one request per connection. A
+ * failed request gets an error message, which Docker shows to the user.
  */
 final class PluginServer implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
     private static final int MOST_CONNECTIONS = 64;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** The ports of a container that publishes a thousand, and its labels. */
+    /** The maximum request size in bytes, enough for a container with a thousand published ports and its labels. */
     private static final int LONGEST_REQUEST = 1 << 18;
 
     private static final SocketFile.Purpose PURPOSE = new SocketFile.Purpose(
-            "plugin socket", "\"docker\" in the node's file", "another run-time directory of Docker's");
+            "plugin socket", "\"docker\" in the configuration file", "a different Docker runtime directory");
 
     private final LocalServer server;
 
-    /** Carries out calls. */
+    /** Handles plugin requests. */
     @FunctionalInterface
     interface Calls {
         /**
-         * Answers a call.
+         * Handles a request.
          *
-         * @param name such as {@code NetworkDriver.Join}
-         * @return empty: there is no such call
+         * @param name the method, such as {@code NetworkDriver.Join}
+         * @return the response, or empty if the method is unknown
          */
         Optional<ObjectNode> answer(String name, JsonNode request) throws IOException;
     }
@@ -66,7 +67,7 @@ final class PluginServer implements AutoCloseable {
                 HttpRequest request =
                         server.within(connection, () -> HttpRequest.read(first.get(), lines, LONGEST_REQUEST));
                 answer = answer(request, calls);
-            } catch (IllegalArgumentException e) { // no request that is taken here
+            } catch (IllegalArgumentException e) { // malformed HTTP request
                 answer = answer("400 Bad Request", error(e));
             }
             String whole = answer;
@@ -86,12 +87,15 @@ final class PluginServer implements AutoCloseable {
                             "404 Not Found", JSON.createObjectNode().put("Err", "no such call: " + request.target())));
         } catch (JacksonException e) {
             return answer("400 Bad Request", error(e));
-        } catch (IOException | RuntimeException e) { // without an answer Docker would ask again for half a minute
+        } catch (IOException | RuntimeException e) { // without a response, Docker would retry for half a minute
             return answer("200 OK", error(e));
         }
     }
 
-    /** The two kinds of drivers look for the reason under different names. */
+    /**
+     * Returns an error response. Docker reads {@code Err} from network drivers and {@code Error} from IPAM drivers, so
+     * both are set.
+     */
     private static ObjectNode error(Exception e) {
         String reason = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         return JSON.createObjectNode().put("Err", reason).put("Error", reason);
@@ -99,7 +103,7 @@ final class PluginServer implements AutoCloseable {
 
     private static String answer(String status, ObjectNode body) {
         String text = body.toString();
-        int length = text.getBytes(StandardCharsets.UTF_8).length + 1; // a line has an end
+        int length = text.getBytes(StandardCharsets.UTF_8).length + 1; // plus the newline that the channel appends
         return "HTTP/1.1 " + status
                 + "\r\nContent-Type: application/vnd.docker.plugins.v1.2+json\r\nConnection: close\r\nContent-Length: "
                 + length + "\r\n\r\n" + text;

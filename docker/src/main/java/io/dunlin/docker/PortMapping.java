@@ -10,17 +10,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port of the host that leads to one of a container: {@code docker run --publish}.
+ * A host port that is forwarded to a container port, as with {@code docker run --publish}.
  *
- * @param protocol its number in IP's header
- * @param address of the host; empty: all
- * @param published on the host; 0: any that is free
- * @param target the container's
+ * @param protocol the IP protocol number
+ * @param address the host address to bind, or empty for all addresses
+ * @param published the host port, or 0 for any free port
+ * @param target the container port
  */
 record PortMapping(int protocol, String address, int published, int target) {
     private static final String ANY_IPV4 = "0.0.0.0";
 
-    /** Reads what Docker calls a port map. It may name a port once for IPv4 and once for IPv6. */
+    /** Parses Docker's port map. Separate IPv4 and IPv6 wildcard entries for the same port are merged. */
     static List<PortMapping> all(JsonNode ports) {
         var all = new LinkedHashSet<PortMapping>();
         for (JsonNode port : ports) {
@@ -34,7 +34,11 @@ record PortMapping(int protocol, String address, int published, int target) {
         return List.copyOf(all);
     }
 
-    /** @throws IllegalArgumentException if nodes publish no such port */
+    /**
+     * Returns this mapping as a port that is published only on the local host.
+     *
+     * @throws IllegalArgumentException if the port cannot be published
+     */
     PublishedPort onHost() {
         @Nullable IpAddress at = address.isEmpty() ? null : IpAddress.parse(address);
         return new PublishedPort(protocol, at, published, target, true);

@@ -16,9 +16,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Brings containers back into their networks that ran on while the node or a network was away. Docker says nothing of them, so they are found by what the node remembers. */
+/**
+ * Reattaches containers that kept running while the node or one of its networks was down. Docker sends no requests for
+ * such containers, so they are found through the node's saved state.
+ */
 final class ReturningContainers {
-    /** For the daemon to describe a container. */
+    /** The timeout for inspecting a container through the Engine API. */
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private static final Duration AGAIN = Duration.ofSeconds(1);
@@ -39,7 +42,7 @@ final class ReturningContainers {
         this.lines = lines;
     }
 
-    /** Attaches them again. Does not wait. */
+    /** Starts reattaching the saved containers in the background. */
     void start() {
         Thread.ofVirtual().name("docker-restore").start(() -> {
             List<Attachment> before = state.attachments().stream()
@@ -48,20 +51,20 @@ final class ReturningContainers {
                                     (Attachment each) -> each.ports().isEmpty())
                             .thenComparing(this::networkName))
                     .toList();
-            before.forEach(this::claim); // first: nothing else is to get their addresses meanwhile
+            before.forEach(this::claim); // reserve all addresses first, so that nothing else is allocated one of them
             restoreAll(before);
         });
     }
 
-    /** Attaches those again whose networks were closed under them, and opened anew. Gives others what they still lack. */
+    /** Reattaches containers whose networks were recreated, and retries incomplete container setups. */
     void look() {
         List<Attachment> lost =
                 state.attachments().stream().filter(containers::isCutOff).toList();
-        for (Attachment each : lost) { // all, before the first is back: they may share services
+        for (Attachment each : lost) { // detach all before reattaching any, because they may share services
             try {
                 containers.detach(each);
             } catch (IOException | RuntimeException e) {
-                lines.accept("container " + each.name() + " left something behind: " + e.getMessage());
+                lines.accept("cannot clean up after container " + each.name() + ": " + e.getMessage());
             }
         }
         restoreAll(lost);
@@ -83,14 +86,15 @@ final class ReturningContainers {
         try {
             var _ = networks.overlay(joined.network()).reserveAddresses(joined.reservation(), joined.addresses());
         } catch (IOException | RuntimeException e) {
-            lines.accept("container " + joined.name() + " waits: " + e.getMessage()); // it is tried again
+            lines.accept("cannot reattach container " + joined.name() + " yet: " + e.getMessage()); // restore() retries
         }
     }
 
     /**
-     * Brings a container back.
+     * Reattaches one container, retrying until it succeeds or the container is gone.
      *
-     * @param attachments one for each of its networks. The first gets its default route, and the others yield to it: Docker had chosen that with the published ports, or the first one by name
+     * @param attachments one attachment per network. The first provides the default route, matching Docker's choice:
+     *     the network with the published ports, or else the first by name
      */
     private void restore(List<Attachment> attachments) {
         var waiting = new ArrayList<>(attachments);
@@ -106,7 +110,7 @@ final class ReturningContainers {
                 } catch (IOException | RuntimeException e) {
                     String why = String.valueOf(e.getMessage());
                     if (!why.equals(said.put(each.reservation(), why))) {
-                        lines.accept("container " + each.name() + " waits: " + why);
+                        lines.accept("cannot reattach container " + each.name() + " yet: " + why);
                     }
                 }
             }
@@ -117,9 +121,11 @@ final class ReturningContainers {
     }
 
     /**
-     * Finds where a container is. Where Docker's daemon has mounts of its own, its namespaces are found by their processes alone. The name is no help: it may have changed, or be another's by now.
+     * Locates a container's network namespace. If the Docker daemon has its own mount namespace, the sandbox path is
+     * not visible, and the container's process ID is used instead. The container's name is not used, because it may
+     * have changed or been reused.
      *
-     * @return empty: it has ended
+     * @return the endpoint to attach, or empty if the container has stopped
      */
     private Optional<EndpointSpec> place(Attachment joined) throws IOException {
         Path sandbox = Path.of(joined.sandbox());
@@ -147,7 +153,7 @@ final class ReturningContainers {
         }
     }
 
-    /** Stops bringing containers back. What is attached ends with the node. */
+    /** Stops reattaching containers. Endpoints that are already attached are closed with the node. */
     void close() {
         isClosed = true;
     }

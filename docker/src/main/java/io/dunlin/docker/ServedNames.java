@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Services that containers of this host stand behind: the further names that Docker and Compose give them. A service is there as long as a container here uses it, or one elsewhere. Any thread.
+ * Reference-counts the services for the Docker and Compose aliases of this host's containers. A service exists as long
+ * as a container on this host or another one uses it. Thread-safe.
  */
 final class ServedNames {
     private record Name(String network, String folded) {
@@ -21,13 +22,16 @@ final class ServedNames {
         }
     }
 
-    /** Each service has its users here, by their reservations. */
+    /** A service and the reservation names of the local containers that use it. */
     private record Used(OverlayService service, Set<String> users) {}
 
-    // under this
+    // guarded by this
     private final Map<Name, Used> used = new HashMap<>();
 
-    /** Has a service that a container uses. One that others made stays as they made it. */
+    /**
+     * Registers a container as a user of a service, creating the service if necessary. A service created elsewhere is
+     * left unchanged.
+     */
     synchronized void use(OverlayNetwork network, ServiceSpec service, String user) throws IOException {
         Name name = Name.of(network, service.name());
         Used there = used.get(name);
@@ -36,7 +40,7 @@ final class ServedNames {
             return;
         }
         if (network.services().own(service.name()).isPresent()) {
-            return; // the node's file or a command looks after it
+            return; // the service is managed by the configuration file or by a command
         }
         try {
             used.put(name, new Used(offer(network, service), new HashSet<>(Set.of(user))));
@@ -52,7 +56,10 @@ final class ServedNames {
         }
     }
 
-    /** In a swarm managers alone give out virtual IPs. There the name leads to the containers' own addresses, and a port of all hosts, which needs one, is refused. */
+    /**
+     * Creates a service. In a swarm only managers allocate virtual IPs, so an alias falls back to DNS round robin over
+     * the containers' addresses. A routing mesh port needs a virtual IP, and is rejected there.
+     */
     private static OverlayService offer(OverlayNetwork network, ServiceSpec service) throws IOException {
         try {
             return network.service(service);
@@ -65,7 +72,7 @@ final class ServedNames {
         }
     }
 
-    /** A container uses these no more. */
+    /** Removes a container from the users of the given services, and closes the services that become unused. */
     synchronized void release(OverlayNetwork network, List<String> services, String user) {
         for (String service : services) {
             Name name = Name.of(network, service);

@@ -13,8 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Looks now and then for what nobody tells: containers that have lost their network, and what Docker has forgotten to give back, as when its daemon was killed in the middle of a call. Whatever the
- * daemon does not know at two looks in a row is gone; between the two it may have been about to be made.
+ * Periodically reconciles state for which there are no notifications. It reattaches containers that have lost their
+ * network, and releases resources that Docker leaked, for example because its daemon was killed during a request. A
+ * resource is released only if the daemon does not know it in two consecutive runs, because in the first run it might
+ * still have been under creation.
  */
 final class Tidying {
     private static final Duration LOOK = Duration.ofSeconds(30);
@@ -26,7 +28,7 @@ final class Tidying {
     private final Engine engine;
     private final Consumer<String> lines;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private Set<String> unknown = Set.of(); // for the thread alone
+    private Set<String> unknown = Set.of(); // confined to the cleanup thread
     private volatile Optional<String> trouble = Optional.empty();
 
     Tidying(
@@ -67,7 +69,7 @@ final class Tidying {
                 look(network, there.map(Engine.Network::attached).orElse(Map.of()), now);
                 if (there.isEmpty() && isGone(network.id(), now)) {
                     networks.delete(network.id());
-                    lines.accept("network " + network.name() + " is gone from Docker");
+                    lines.accept("removed network " + network.name() + ", which Docker has deleted");
                 }
             }
         } catch (DaemonUnreachableException e) {
@@ -93,7 +95,7 @@ final class Tidying {
             boolean isUnknown = each.network().equals(network.id()) && !there.containsKey(each.endpoint());
             if (isUnknown && isGone(each.reservation(), now)) {
                 attachments.remove(each);
-                lines.accept("addresses " + each.addresses() + " are free again: Docker has no container for them");
+                lines.accept("released addresses " + each.addresses() + ": Docker has no container that uses them");
             }
         }
     }

@@ -1,6 +1,8 @@
 /**
- * Docker's network and IPAM driver, served by a running node. Docker's daemon calls it over a Unix socket: a call comes in by {@link io.dunlin.docker.PluginServer}, and goes to
- * {@link io.dunlin.docker.NetworkDriver} or {@link io.dunlin.docker.IpamDriver}. Both work on {@link io.dunlin.docker.DockerNetworks}, which remembers on disk what containers have.
+ * The Docker network and IPAM driver, served by a running node. The Docker daemon calls it over a Unix socket.
+ * {@link io.dunlin.docker.PluginServer} receives each request and dispatches it to
+ * {@link io.dunlin.docker.NetworkDriver} or {@link io.dunlin.docker.IpamDriver}. Both operate on
+ * {@link io.dunlin.docker.DockerNetworks}, and the container attachments are persisted to disk.
  */
 @NullMarked
 package io.dunlin.docker;

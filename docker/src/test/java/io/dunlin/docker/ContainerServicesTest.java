@@ -71,6 +71,6 @@ class ContainerServicesTest {
                 .mapToObj(number -> port(IpProtocol.TCP, number))
                 .toList();
         assertThatThrownBy(() -> services.serve(network, web.ports(many), true, () -> true))
-                .hasMessageContaining("publishes 10 ports: allowed are 8");
+                .hasMessageContaining("publishes 10 ports: the maximum is 8");
     }
 }

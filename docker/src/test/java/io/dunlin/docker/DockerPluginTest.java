@@ -145,7 +145,7 @@ class DockerPluginTest {
         assertThat(call("IpamDriver.RequestAddress", "{\"PoolID\":\"10.5.0.0/24\",\"Address\":\"10.5.0.9\"}")
                         .path("Error")
                         .asText())
-                .contains("allowed is the gateway 10.5.0.1");
+                .contains("only the gateway 10.5.0.1 can be specified");
 
         create("dunlin", "10.5.0.0/24", "10.5.0.1/24");
         assertThat(call("IpamDriver.RequestAddress", "{\"PoolID\":\"10.5.0.0/24\"}")
@@ -179,19 +179,19 @@ class DockerPluginTest {
                         .asText())
                 .contains("--ipam-driver dunlin");
         assertThat(call("IpamDriver.RequestPool", "{\"V6\":true}").path("Error").asText())
-                .contains("leave --ipv6");
+                .contains("omit --ipv6");
         assertThat(call("IpamDriver.RequestPool", "{\"Pool\":\"10.5.0.0/24\",\"SubPool\":\"10.5.0.0/26\"}")
                         .path("Error")
                         .asText())
-                .contains("leave --ip-range out");
+                .contains("omit --ip-range");
         assertThat(call("NetworkDriver.CreateEndpoint", "{\"Interface\":{\"MacAddress\":\"02:42:0a:00:00:02\"}}")
                         .path("Err")
                         .asText())
-                .contains("leave --mac-address out");
+                .contains("omit --mac-address");
         assertThat(call("IpamDriver.RequestAddress", "{\"PoolID\":\"0.1.2.3\"}")
                         .path("Error")
                         .asText())
-                .contains("docker network rm it");
+                .contains("remove it with docker network rm");
         assertThat(call("NetworkDriver.Join", "{\"EndpointID\":\"lost\"}")
                         .path("Err")
                         .asText())
@@ -211,7 +211,7 @@ class DockerPluginTest {
         plugin.close();
         Path file = directory.resolve("state").resolve("docker.json");
         Files.writeString(file, Files.readString(file).replace("\"version\":1", "\"version\":2"));
-        assertThatThrownBy(this::open).hasMessageContaining("is of version 2");
+        assertThatThrownBy(this::open).hasMessageContaining("unsupported format version 2");
         Files.writeString(file, "{\"version\":1,\"attachments\":[{\"addresses\":[\"x\"]}]}");
         assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining(file + " is damaged");
         Files.writeString(file, "{");

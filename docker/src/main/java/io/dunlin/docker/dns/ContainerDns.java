@@ -48,17 +48,21 @@ public final class ContainerDns {
     private final Predicate<String> needsProxy;
     private final Consumer<String> log;
 
-    /** By reservation. Changed under the lock, and read by the proxies without it. */
+    /** The members, keyed by reservation name. Modified under the lock, and read by the proxies without it. */
     private final Map<String, Member> members = new ConcurrentHashMap<>();
 
-    // by the sandbox's path
+    // keyed by sandbox path
     private final Map<String, Sandbox> sandboxes = new ConcurrentHashMap<>();
     private final Map<String, String> troubles = new ConcurrentHashMap<>();
 
     private final Set<String> loggedErrors = ConcurrentHashMap.newKeySet();
     private boolean isClosed; // guarded by this
 
-    /** @param needsProxy tests whether the container of that name cannot resolve the overlay's names without a proxy; may block */
+    /**
+     * Creates an instance without any containers.
+     *
+     * @param needsProxy tests whether the named container needs a proxy to resolve the overlay's names; may block
+     */
     public ContainerDns(LongSupplier nanoClock, Predicate<String> needsProxy, Consumer<String> log) {
         this.shared = new DnsProxy.Shared(new Semaphore(PERMITS), nanoClock);
         this.needsProxy = needsProxy;
@@ -85,7 +89,10 @@ public final class ContainerDns {
         sandbox.watch();
     }
 
-    /** Starts the proxy if the namespace exists by now. Called while Docker waits for the driver, it precedes the container's program. */
+    /**
+     * Starts the proxy if the namespace already exists. When called while Docker is waiting for the driver, the proxy
+     * starts before the container's process.
+     */
     public void prepare(String path) {
         Sandbox sandbox = sandboxes.get(path);
         if (sandbox != null) {
@@ -94,9 +101,9 @@ public final class ContainerDns {
     }
 
     /**
-     * Notes that a container runs. From now on a missing proxy is reported.
+     * Records that a container is running. After this call, a missing proxy is reported as a problem.
      *
-     * @param pid the container's first process; 0 if unknown
+     * @param pid the ID of the container's first process, or 0 if unknown
      */
     public void started(String reservation, long pid, List<String> aliases) {
         Member member = members.computeIfPresent(
@@ -109,7 +116,7 @@ public final class ContainerDns {
         }
     }
 
-    /** Tries again to start the proxies that are missing. */
+    /** Retries starting the proxies that failed to start. */
     public void retry() {
         sandboxes.forEach((path, sandbox) -> {
             sandbox.retry();
@@ -190,7 +197,7 @@ public final class ContainerDns {
                         asker.stream().anyMatch(own -> own.dockerNetwork().equals(other.dockerNetwork())));
     }
 
-    /** A container can provoke errors at will, so each kind is logged once. */
+    /** Logs each distinct error only once, because a container can provoke errors at will. */
     private void logOnce(String container, String error) {
         if (loggedErrors.size() < MAX_DISTINCT_ERRORS && loggedErrors.add(error)) {
             log.accept("DNS proxy of container " + container + ": " + error);

@@ -23,11 +23,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** The DNS proxy in one container's network namespace. It receives what the container sends to Docker's resolver. Thread-safe. */
+/**
+ * The DNS proxy in one container's network namespace. It intercepts the queries that the container sends to Docker's
+ * embedded resolver. Thread-safe.
+ */
 final class DnsProxy implements Closeable {
     /**
-     * The port is fixed, so that the connection tracking entries of clients that keep their socket stay valid across a restart of the
-     * node. It lies above Linux's ephemeral ports.
+     * The proxy's listen address. The port is fixed, so that the connection tracking entries of clients that keep their
+     * socket stay valid across a restart of the node. It lies above Linux's ephemeral port range.
      */
     static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.12"), 61_053);
 
@@ -35,23 +38,23 @@ final class DnsProxy implements Closeable {
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    /** One container's share of the permits. A pending UDP query takes one. */
+    /** The maximum number of permits that one container may hold. A pending UDP query takes one permit. */
     private static final int PERMITS = 256;
 
-    /** A TCP connection takes more permits, because its messages may be larger. */
+    /** The number of permits that a TCP connection takes. It is higher because TCP messages may be larger. */
     private static final int PERMITS_PER_CONNECTION = 8;
 
     /** Looks up the queries of one container. */
     @FunctionalInterface
     interface Names {
-        /** Returns empty if the message is not a query. */
+        /** Looks up a query. Returns empty if the message is not a query. */
         Optional<Lookup> lookUp(byte[] query, boolean isStream);
     }
 
     /**
-     * What all proxies of a node share.
+     * The resources shared by all proxies of a node.
      *
-     * @param permits bounds the pending queries and the connections of all containers together
+     * @param permits limits the pending queries and connections of all containers together
      */
     record Shared(Semaphore permits, LongSupplier nanoClock) {}
 
@@ -168,7 +171,7 @@ final class DnsProxy implements Closeable {
         }
     }
 
-    /** Runs a step on a thread of its own. Returns false if the container or the node has too few permits left. */
+    /** Runs a step on a new thread. Returns false if the container or the node has too few permits left. */
     private boolean spawn(int cost, Step step) {
         if (!permits.tryAcquire(cost)) {
             errors.accept("the container has too many pending queries");
@@ -190,7 +193,7 @@ final class DnsProxy implements Closeable {
         return true;
     }
 
-    /** Hands the container's queries back to Docker's resolver. */
+    /** Stops the proxy and removes the redirect, so that the container's queries go directly to Docker's resolver. */
     @Override
     public void close() throws IOException {
         try (datagrams;

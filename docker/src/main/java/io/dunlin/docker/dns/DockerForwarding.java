@@ -8,13 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Finds out from which network namespace Docker's resolver forwards a container's queries. Those that leave through the container's
- * interface reach the node without a proxy.
+ * Determines from which network namespace Docker's resolver forwards a container's queries. Queries that leave through
+ * the container's interface reach the node without a proxy.
  *
- * @param resolvConf the host's file
+ * @param resolvConf the path of the host's resolv.conf
  */
 public record DockerForwarding(Engine engine, Path resolvConf) {
-    /** From this version on, all servers of the host's resolv.conf are queried from the host's namespace, not only loopback ones. */
+    /**
+     * The first Docker version that queries all servers in the host's resolv.conf from the host's namespace, not only
+     * loopback servers.
+     */
     private static final int ALWAYS_FROM_HOST = 28;
 
     /** Returns true if the queries bypass the node, or if that cannot be ruled out. Blocks. */

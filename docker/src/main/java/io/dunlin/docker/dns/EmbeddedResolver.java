@@ -24,10 +24,13 @@ import java.util.function.LongSupplier;
 record EmbeddedResolver(NetworkNamespace namespace, InetAddress source, LongSupplier nanoClock) {
     static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.11"), 53);
 
-    /** Docker tries up to three servers for four seconds each. */
+    /** The query timeout. Docker tries up to three servers for four seconds each. */
     private static final Duration TIMEOUT = Duration.ofSeconds(13);
 
-    /** Returns the response. One that is longer than {@link Lookup#MAX_DATAGRAM} is cut off one byte after that. */
+    /**
+     * Sends a query over UDP and returns the response. A response longer than {@link Lookup#MAX_DATAGRAM} is truncated
+     * to that length plus one byte.
+     */
     byte[] overUdp(byte[] query) throws IOException {
         try (DatagramChannel channel = namespace.call(() -> DatagramChannel.open(StandardProtocolFamily.INET))) {
             DatagramSocket socket = channel.bind(new InetSocketAddress(source, 0))

@@ -24,9 +24,12 @@ final class Lookup {
     private enum Source {
         /** The overlay's response is final. */
         OVERLAY,
-        /** Docker's response is used if it is a positive one, and otherwise the overlay's. */
+        /** Docker's response is used if it is positive; otherwise the overlay's response is used. */
         DOCKER_FIRST,
-        /** The name is not the overlay's. Its response is a SERVFAIL, for the case that Docker does not respond. */
+        /**
+         * The name is outside the overlay, so Docker's response is used. The overlay's response is a SERVFAIL, sent
+         * only if Docker does not respond.
+         */
         DOCKER
     }
 
@@ -39,10 +42,10 @@ final class Lookup {
     }
 
     /**
-     * Looks a query up in the overlay. Returns empty if the message is not a query.
+     * Looks up a query in the overlay. Returns empty if the message is not a query.
      *
-     * @param zone the names of the container's overlay networks; empty while none of them is open
-     * @param isLocal tests whether Docker knows a name as that of a container on this host
+     * @param zone the DNS zone of the container's overlay networks, or empty if none of them is open
+     * @param isLocal tests whether Docker knows a name as belonging to a container on this host
      */
     static Optional<Lookup> of(byte[] query, boolean isStream, Optional<Zone> zone, Predicate<String> isLocal) {
         int capacity = Math.max(query.length, isStream ? DnsResponder.MAX_MESSAGE : MAX_DATAGRAM);
@@ -66,7 +69,8 @@ final class Lookup {
     private static Source source(Memory response, Predicate<String> isLocal) {
         return switch (DnsHeader.rcode(response, 0)) {
             case Rcode.NOERROR -> isLocal.test(name(response)) ? Source.DOCKER_FIRST : Source.OVERLAY;
-            // An internal network, which offers no recursion, denies all unknown names, including Docker's own.
+            // An internal network offers no recursion and returns NXDOMAIN for all unknown names, even those that
+            // Docker knows.
             case Rcode.NXDOMAIN ->
                 (DnsHeader.flags(response, 0) & DnsHeader.RECURSION_AVAILABLE) == 0
                         ? Source.DOCKER_FIRST
@@ -88,12 +92,12 @@ final class Lookup {
         return source != Source.OVERLAY;
     }
 
-    /** Returns the response for the case that Docker is not asked, or does not respond. */
+    /** Returns the response to send if Docker's resolver is not queried or does not respond. */
     byte[] withoutDocker() {
         return response;
     }
 
-    /** Returns the response, given Docker's. */
+    /** Returns the response to send, given the response of Docker's resolver. */
     byte[] with(byte[] docker, boolean isStream) {
         if (!DnsHeader.checkLength(docker.length)
                 || (source != Source.DOCKER && DnsHeader.rcode(Memory.of(docker), 0) != Rcode.NOERROR)) {

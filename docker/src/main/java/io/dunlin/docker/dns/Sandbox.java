@@ -31,7 +31,11 @@ final class Sandbox {
     private boolean hasStarted;
     private boolean isClosed;
 
-    /** @param path where Docker mounts the namespace, now or later */
+    /**
+     * Creates a sandbox without a proxy.
+     *
+     * @param path the path at which Docker mounts the namespace; it need not exist yet
+     */
     Sandbox(Path path, Proxies proxies) {
         this.path = path;
         this.proxies = proxies;
@@ -52,7 +56,7 @@ final class Sandbox {
         }
     }
 
-    /** Starts the proxy if the namespace is mounted. Returns false if it is too early for that. */
+    /** Starts the proxy if the namespace is mounted. Returns false if it is not mounted yet. */
     synchronized boolean poll() {
         if (proxy != null || isClosed || hasStarted) {
             return true;
@@ -65,9 +69,10 @@ final class Sandbox {
     }
 
     /**
-     * Notes that the container runs, and starts the proxy if there is none yet.
+     * Records that the container is running, and starts the proxy if there is none yet.
      *
-     * @param process the container's first process, for a daemon whose mounts the node does not see; 0 if unknown
+     * @param process the ID of the container's first process, or 0 if unknown; used if the node cannot see the daemon's
+     *     mounts
      */
     synchronized void started(long process) {
         hasStarted = true;
@@ -75,7 +80,7 @@ final class Sandbox {
         retry();
     }
 
-    /** Tries again to start the proxy of a running container. */
+    /** Retries starting the proxy of a running container. */
     synchronized void retry() {
         if (proxy != null || isClosed || !hasStarted) {
             return;
@@ -96,7 +101,10 @@ final class Sandbox {
         }
     }
 
-    /** Docker creates an empty file first. All namespaces are on one file system, nsfs. */
+    /**
+     * Returns whether a namespace is mounted at the path. Docker first creates an empty file there, so this checks that
+     * the path is on nsfs, the file system of all namespaces.
+     */
     private boolean isMounted() {
         try {
             return Files.exists(path)

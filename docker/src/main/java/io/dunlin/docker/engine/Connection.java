@@ -33,7 +33,7 @@ final class Connection extends InputStream {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            // The channel is closed all the same, and its reader reports the timeout.
+            // The channel is closed regardless, and its reader reports the timeout.
         }
     }
 
@@ -69,8 +69,9 @@ final class Connection extends InputStream {
     }
 
     IOException failed(IOException cause) {
-        String reason = cause.getMessage() == null ? "nothing within " + limit.toSeconds() + " s" : cause.getMessage();
-        return new DaemonUnreachableException("Docker's daemon does not answer at " + socket + ": " + reason, cause);
+        String reason = cause.getMessage() == null ? "timed out after " + limit.toSeconds() + " s" : cause.getMessage();
+        return new DaemonUnreachableException(
+                "the Docker daemon is not responding at " + socket + ": " + reason, cause);
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.dunlin.docker.engine;
 
 import java.io.IOException;
 
-/** Docker's daemon does not run, or did not respond in time. */
+/** Thrown when the Docker daemon is not running or does not respond in time. */
 public final class DaemonUnreachableException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -9,31 +9,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
 
-/** What Docker's daemon knows of networks and containers. Any thread; blocks. */
+/** Queries the Docker daemon for networks and containers. Thread-safe; all methods block. */
 public record Engine(EngineClient client) {
-    /** For what the daemon answers from memory. It may hold a lock meanwhile that it needs for the answer, so whoever asks on its behalf must not wait for ever. */
+    /**
+     * The timeout for queries that the daemon answers from memory. While it waits for the driver, the daemon may hold a
+     * lock that the query needs, so the driver must not wait indefinitely.
+     */
     private static final Duration SOON = Duration.ofSeconds(5);
 
     private static final int SHORT_ID = 12;
 
     /**
-     * A network.
+     * A Docker network.
      *
-     * @param attached the endpoints that are there, by their ids
+     * @param attached the network's endpoints, keyed by endpoint ID
      */
     public record Network(String name, Map<String, Attached> attached) {}
 
     /**
-     * An endpoint of a container.
+     * A container's endpoint in a network.
      *
-     * @param container its id; a container that is being started has none here yet
+     * @param container the container ID, or empty while the container is still starting
      */
     public record Attached(String name, Optional<String> container) {}
 
     /**
-     * Finds a network.
+     * Inspects a network.
      *
-     * @return empty: there is no such network
+     * @return the network, or empty if it does not exist
      */
     public Optional<Network> network(String id) throws IOException {
         try {
@@ -62,28 +65,28 @@ public record Engine(EngineClient client) {
                 .isEmpty();
     }
 
-    /** Returns the first number of the daemon's version. */
+    /** Returns the daemon's major version. */
     public int majorVersion() throws IOException {
         String version = client.get("/version", SOON).path("Version").asText();
         try {
             return Integer.parseInt(version.split("\\.", 2)[0]);
         } catch (NumberFormatException e) {
-            throw new IOException("Docker's daemon reports version \"" + version + "\": expected one like 28.5.2", e);
+            throw new IOException("the Docker daemon reports version \"" + version + "\": expected one like 28.5.2", e);
         }
     }
 
     /**
-     * A container that has started.
+     * A container that has been started.
      *
-     * @param pid of its first process; 0: it has ended
-     * @param aliases its further names, by the ids of its networks
+     * @param pid the ID of its first process, or 0 if it has exited
+     * @param aliases its aliases, keyed by network ID
      */
     public record Container(long pid, Map<String, List<String>> aliases) {}
 
     /**
-     * Describes a container. Waits while it is being started.
+     * Inspects a container. Blocks while the container is starting.
      *
-     * @param limit for the wait
+     * @param limit the maximum time to wait
      */
     public Container container(String name, Duration limit) throws IOException {
         JsonNode container = client.get("/containers/" + name + "/json", limit);
@@ -95,7 +98,7 @@ public record Engine(EngineClient client) {
                     each.path("NetworkID").asText(),
                     StreamSupport.stream(each.path("Aliases").spliterator(), false)
                             .map(JsonNode::asText)
-                            .filter(alias -> !alias.equals(shortId)) // Docker adds it
+                            .filter(alias -> !alias.equals(shortId)) // Docker adds the short ID as an implicit alias
                             .toList());
         }
         return new Container(container.path("State").path("Pid").asLong(), aliases);

@@ -15,10 +15,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks Docker's daemon over its Unix socket. Each request has a connection of its own, and speaks HTTP/1.0 so that the answer ends with the connection and comes without chunks. Paths name no
- * version of the API: the daemon then speaks its newest. Any thread; blocks.
+ * An HTTP client for the Docker Engine API on a Unix socket. Each request uses its own connection and HTTP/1.0, so the
+ * response is not chunked and ends when the connection closes. Paths carry no API version, so the daemon uses its
+ * latest one. Thread-safe; all methods block.
  *
- * @param socket such as {@code /run/docker.sock}
+ * @param socket the path of the daemon's socket, such as {@code /run/docker.sock}
  */
 public record EngineClient(Path socket) {
     private static final JsonMapper JSON = new JsonMapper();
@@ -29,45 +30,46 @@ public record EngineClient(Path socket) {
     private static final int FIRST_ERROR = 400;
 
     /**
-     * Returns the answer to a question.
+     * Sends a GET request and returns the JSON response.
      *
-     * @param path with its query
-     * @param limit for all of it
-     * @throws EngineException the daemon refuses
-     * @throws IOException it cannot be reached, or takes too long
+     * @param path the request path, including any query string
+     * @param limit the timeout for the whole request
+     * @throws EngineException if the daemon responds with an error
+     * @throws IOException if the daemon is unreachable, or the request times out
      */
     public JsonNode get(String path, Duration limit) throws IOException {
         return ask("GET", path, null, limit);
     }
 
-    /** The same for something that changes. */
+    /** Sends a POST request and returns the JSON response. See {@link #get} for the parameters and exceptions. */
     public JsonNode post(String path, @Nullable ObjectNode body, Duration limit) throws IOException {
         return ask("POST", path, body, limit);
     }
 
     /**
-     * Has an image fetched. The daemon answers at once, and tells how it goes, line by line.
+     * Pulls an image. The daemon responds immediately, and then streams progress messages.
      *
-     * @throws IOException also if the last line says that it failed
+     * @throws IOException if the request fails, or the last progress message reports an error
      */
     public void pull(String path, Duration limit) throws IOException {
         JsonNode last = post(path, null, limit);
-        if (last.has("errorDetail") || last.has("error")) { // The second is deprecated since API 1.48.
+        if (last.has("errorDetail") || last.has("error")) { // "error" is deprecated since API 1.48.
             throw new IOException(last.path("errorDetail")
                     .path("message")
                     .asText(last.path("error").asText("the pull failed")));
         }
     }
 
-    /** Has something removed. */
+    /** Sends a DELETE request. */
     public void delete(String path, Duration limit) throws IOException {
         var _ = ask("DELETE", path, null, limit);
     }
 
     /**
-     * Opens a response that is not JSON and may be of any length. The caller closes the stream.
+     * Sends a GET request and returns the response body as a stream, for responses that are not JSON and may be of any
+     * length. The caller must close the stream.
      *
-     * @param limit for the request and for reading all of the response
+     * @param limit the timeout for sending the request and reading the whole response
      */
     public InputStream open(String path, Duration limit) throws IOException {
         return send("GET", path, null, limit);
@@ -99,7 +101,7 @@ public record EngineClient(Path socket) {
             var response = new BufferedInputStream(connection, BUFFER_SIZE);
             Matcher status = STATUS.matcher(head(response));
             if (!status.lookingAt()) {
-                throw connection.failed(new IOException("no HTTP"));
+                throw connection.failed(new IOException("the response is not HTTP"));
             }
             int code = Integer.parseInt(status.group(1));
             if (code >= FIRST_ERROR) {
@@ -129,7 +131,10 @@ public record EngineClient(Path socket) {
         return head.toString();
     }
 
-    /** An answer that comes little by little has several values: the last one says how it ended. */
+    /**
+     * Returns the last JSON value in a response body. A streamed response has several values, and the last one reports
+     * the outcome.
+     */
     private static JsonNode lastOf(String body) throws IOException {
         JsonNode last = JSON.createObjectNode();
         try (JsonParser values = JSON.createParser(body)) {

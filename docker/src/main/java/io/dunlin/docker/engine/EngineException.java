@@ -2,7 +2,7 @@ package io.dunlin.docker.engine;
 
 import java.io.IOException;
 
-/** Docker's daemon refuses what it was asked. */
+/** Thrown when the Docker daemon responds to a request with an error status. */
 public final class EngineException extends IOException {
     private static final long serialVersionUID = 1;
     private static final int NOT_FOUND = 404;
@@ -15,12 +15,12 @@ public final class EngineException extends IOException {
         this.status = status;
     }
 
-    /** Whether there is something already that stands against it. */
+    /** Returns whether the request conflicts with an existing object (HTTP 409). */
     public boolean isConflict() {
         return status == CONFLICT;
     }
 
-    /** Whether it does not know what the request names. */
+    /** Returns whether the requested object does not exist (HTTP 404). */
     public boolean isUnknown() {
         return status == NOT_FOUND;
     }

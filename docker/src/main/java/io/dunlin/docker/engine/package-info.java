@@ -1,4 +1,4 @@
-/** A client of Docker's Engine API, as small as what is asked. */
+/** A minimal client for the Docker Engine API. */
 @NullMarked
 package io.dunlin.docker.engine;
 
