@@ -1,16 +1,16 @@
-// A cluster member made of hashicorp/memberlist and nothing else: what our gossip is tested against. It tells what it sees as JSON, one
-// object a line, on standard output, and takes commands, one a line, on standard input; when that ends, it ends at once, as if it crashed.
+// A cluster member built only on hashicorp/memberlist, used as the peer in interoperability tests. It prints events as JSON lines on
+// standard output and reads one command per line from standard input. At end of input it exits immediately, simulating a crash.
 //
-//	broadcast TEXT               a user message to all, by gossip
-//	send NAME TEXT               a user message to one, in a packet
-//	reliable NAME TEXT           the same, on a stream
-//	meta TEXT                    new metadata
-//	join HOST:PORT ...           exchanges state with these
-//	keyring add|use|remove KEY   KEY in base64
-//	leave                        leaves, and ends
-//	stop N                       agent N of several ends as if it crashed
+//	broadcast TEXT               gossip a user message to all members
+//	send NAME TEXT               send a user message to one member in a packet
+//	reliable NAME TEXT           send a user message to one member on a stream
+//	meta TEXT                    replace the metadata
+//	join HOST:PORT ...           exchange state with these members
+//	keyring add|use|remove KEY   change the key ring; KEY is in base64
+//	leave                        leave gracefully and exit
+//	stop N                       stop agent N of several, simulating a crash
 //
-// Events are those of `overlay-node gossip`: ready, join, leave, update, members, msg, joined, leaving; and merge, when a push/pull brought
+// The events are those of `overlay-node gossip` (ready, join, leave, update, members, msg, joined, leaving), plus merge when a push/pull carries
 // user state. Built by build.bash.
 package main
 
@@ -40,7 +40,7 @@ type event map[string]interface{}
 
 var printing sync.Mutex
 
-// say prints an event of the agent of that name.
+// say prints an event of the named agent.
 func (e event) say(kind string, agent string) {
 	e["ev"], e["t"], e["agent"] = kind, time.Now().UnixNano()/int64(time.Millisecond), agent
 	line, err := json.Marshal(e)
@@ -52,7 +52,7 @@ func (e event) say(kind string, agent string) {
 	os.Stdout.Write(append(line, '\n'))
 }
 
-// bytes adds a value in hexadecimal, and as text where it is UTF-8.
+// bytes adds a value in hexadecimal, and also as text if it is valid UTF-8.
 func (e event) bytes(field string, value []byte) event {
 	e[field+"Hex"] = hex.EncodeToString(value)
 	if utf8.Valid(value) {
@@ -68,12 +68,12 @@ func reason(err error) string {
 	return err.Error()
 }
 
-// agent is a member, and all that memberlist asks of and tells to what stands on it.
+// agent is a cluster member. It implements memberlist's delegate interfaces.
 type agent struct {
 	name    string
 	state   []byte
 	meta    []byte
-	lock    sync.Mutex // of meta
+	lock    sync.Mutex // guards meta
 	queue   memberlist.TransmitLimitedQueue
 	members *memberlist.Memberlist
 }
@@ -104,14 +104,14 @@ func (a *agent) GetBroadcasts(overhead, limit int) [][]byte {
 	return a.queue.GetBroadcasts(overhead, limit)
 }
 
-// message is a user message that no later one replaces.
+// message is a user broadcast that is never invalidated by a later one.
 type message []byte
 
 func (m message) Invalidates(memberlist.Broadcast) bool { return false }
 func (m message) Message() []byte                       { return m }
 func (m message) Finished()                             {}
 
-// obey does what a line says.
+// obey executes one command line.
 func (a *agent) obey(line string) error {
 	word := strings.SplitN(line, " ", 2)
 	rest := ""
@@ -185,7 +185,7 @@ func (a *agent) tellMembers() {
 	event{"list": list, "health": a.members.GetHealthScore()}.say("members", a.name)
 }
 
-// Tells its IPv4 address in 16 bytes, as memberlist's own transport does when it listens on all addresses.
+// This transport advertises its IPv4 address in 16 bytes, as memberlist's own transport does when it binds the wildcard address.
 type longAddress struct{ *memberlist.NetTransport }
 
 func (t longAddress) FinalAdvertiseAddr(ip string, port int) (net.IP, int, error) {
@@ -259,9 +259,9 @@ func main() {
 		if *protocol != 0 {
 			config.ProtocolVersion = uint8(*protocol)
 		}
-		a.queue.RetransmitMult = 100 // often enough that each of a few members hears it: nobody passes it on
+		a.queue.RetransmitMult = 100 // enough to reach every member of a small cluster, because nobody relays it
 		a.queue.NumNodes = func() int {
-			if a.members == nil { // memberlist asks while it is being made
+			if a.members == nil { // memberlist calls this during its own construction
 				return 1
 			}
 			return a.members.NumMembers()
@@ -291,7 +291,7 @@ func main() {
 		if input.Err() != nil && input.Err() != io.EOF {
 			log.Print(input.Err())
 		}
-		os.Exit(1) // who started it is gone
+		os.Exit(1) // the parent process has exited
 	}()
 	tick := time.NewTicker(time.Second)
 	for {

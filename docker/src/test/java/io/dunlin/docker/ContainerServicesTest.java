@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The services of one container, on a node that is alone. */
+/** Tests the services of one container on a standalone node. */
 class ContainerServicesTest {
     private final ContainerServices services = new ContainerServices();
     private OverlayNode node;
@@ -50,7 +50,7 @@ class ContainerServicesTest {
         assertThat(known()).containsExactly("shop");
 
         services.end("r1");
-        services.serve(network, web, false, () -> false); // its names were asked for while it ended
+        services.serve(network, web, false, () -> false); // its aliases were looked up while it was stopping
         assertThat(known()).isEmpty();
     }
 

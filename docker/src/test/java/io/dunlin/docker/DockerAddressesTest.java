@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Addresses that Docker asks for and gives back, forgets or asks for twice, on a node that is alone. */
+/** Tests addresses that Docker requests, releases, leaks or requests twice, on a standalone node. */
 class DockerAddressesTest {
     private static final String ID = "8d9bd07c7be4";
 
@@ -67,7 +67,11 @@ class DockerAddressesTest {
         daemon.close();
     }
 
-    /** @param containers as the daemon lists those of the network */
+    /**
+     * Sets the fake daemon's description of the network.
+     *
+     * @param containers the network's containers, as JSON object members
+     */
     private void know(String containers) {
         daemon.answers.put("/networks/" + ID, "{\"Name\":\"backend\",\"Containers\":{" + containers + "}}");
     }
@@ -79,7 +83,7 @@ class DockerAddressesTest {
     @Test
     void nobodyGetsAnothersUntilItIsGivenBack() throws IOException {
         var all = new ArrayList<IpAddress>();
-        for (int i = 0; i < 5; i++) { // of a /29, without its own, the gateway and broadcast
+        for (int i = 0; i < 5; i++) { // a /29 without its network, gateway and broadcast addresses
             all.add(reserve());
         }
         assertThat(all).doesNotHaveDuplicates();

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Docker's calls, typed by hand, to a node that has no network. {@code DockerNamespaceTest} has the real daemon. */
+/**
+ * Sends scripted Docker plugin requests to a node that has no networks. {@code DockerNamespaceTest} uses the real
+ * daemon.
+ */
 class DockerPluginTest {
     private static final String ID = "8d9bd07c7be4";
 
@@ -33,7 +36,7 @@ class DockerPluginTest {
     private FakeDaemon daemon;
     private DockerPlugin plugin;
 
-    /** A cluster without networks. */
+    /** A cluster in which no network can be joined. */
     private static final Participation NOWHERE = new Participation() {
         @Override
         public OverlayNetwork join(NetworkSpec network) throws IOException {
@@ -72,7 +75,7 @@ class DockerPluginTest {
         try (var connection = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             connection.connect(UnixDomainSocketAddress.of(socket()));
             connection.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.UTF_8)));
-            connection.shutdownOutput(); // nobody waits for the rest of a request
+            connection.shutdownOutput(); // so that the server does not wait for the rest of an incomplete request
             return new String(Channels.newInputStream(connection).readAllBytes(), StandardCharsets.UTF_8);
         }
     }
@@ -157,7 +160,8 @@ class DockerPluginTest {
     @Test
     void anUnexpectedFailureIsAnsweredAsWell() throws IOException {
         create("dunlin", "10.5.0.0/24", "10.5.0.1/24");
-        call("IpamDriver.RequestAddress", "{\"PoolID\":\"10.5.0.0/24\"}"); // its name is known then
+        // makes the plugin look up the network's name
+        call("IpamDriver.RequestAddress", "{\"PoolID\":\"10.5.0.0/24\"}");
 
         assertThat(call("NetworkDriver.DeleteNetwork", "{\"NetworkID\":\"" + ID + "\"}")
                         .path("Err")

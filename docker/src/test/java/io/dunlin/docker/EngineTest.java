@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** This is all that the node needs to know of the daemon's answers. */
+/** Tests the parts of the Docker daemon's responses that the node depends on. */
 class EngineTest {
     @Test
     void aPullFailsByEitherOfTheTwoErrorFields(@TempDir Path run) throws IOException {

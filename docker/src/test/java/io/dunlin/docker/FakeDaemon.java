@@ -12,14 +12,18 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Docker's daemon, as far as it is asked: answers by path. */
+/** A fake Docker daemon that returns a canned response for each request path. */
 final class FakeDaemon implements AutoCloseable {
-    /** JSON by path. */
+    /** The JSON response for each request path. */
     final Map<String, String> answers = new ConcurrentHashMap<>();
 
     private final LocalServer server;
 
-    /** @param run the run-time directory, which gets docker.sock */
+    /**
+     * Starts the daemon.
+     *
+     * @param run the runtime directory in which docker.sock is created
+     */
     FakeDaemon(Path run) throws IOException {
         server = LocalServer.start(
                 "daemon",

@@ -26,8 +26,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of ours as {@link Gossip} puts it together, but open to what {@link Gossip} has no need to offer: a transport between, other
- * versions, a layer that has state of its own. Tells "joined NAME", "state TEXT" and so on.
+ * A member assembled as {@link Gossip} does it, but with extension points that {@link Gossip} does not offer: a wrapped
+ * transport, custom versions, and a layer with its own state. Records events such as "joined NAME" and "state TEXT".
  */
 final class BareMember implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -128,7 +128,7 @@ final class BareMember implements AutoCloseable {
         }
     }
 
-    /** HOST:PORT. */
+    /** Returns the address as HOST:PORT. */
     String address() {
         return HostPort.text(address);
     }
@@ -139,7 +139,7 @@ final class BareMember implements AutoCloseable {
         return result.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** See {@link Gossip#turnKeys}; it needs a ring. */
+    /** Rotates the keys as {@link Gossip#turnKeys} does. Requires a key ring. */
     void turnKeys(List<byte[]> newestFirst) {
         Objects.requireNonNull(keys).turn(newestFirst);
         loop.execute(protocol::announceKeys);

@@ -100,7 +100,10 @@ class BroadcastQueueTest {
 
     private record Piece(String member, String message, int sent, int number) {}
 
-    /** Against a list that is sorted each time. Messages are of one length, so that fitting is a matter of number. */
+    /**
+     * Compares the queue with a list that is sorted on every step. All messages have the same length, so only their
+     * number decides what fits.
+     */
     @Property
     void agreesWithASlowModel(@ForAll @Size(max = 200) List<@IntRange(max = 20) Integer> steps) {
         var tested = new BroadcastQueue();
@@ -125,7 +128,7 @@ class BroadcastQueueTest {
             assertThat(taken)
                     .containsExactlyInAnyOrderElementsOf(
                             expected.stream().map(Piece::message).toList());
-            // Of those sent equally often the one that was sent last counts as the newest.
+            // Among updates with equal transmission counts, the one sent last counts as the newest.
             model.removeAll(expected);
             for (Piece piece : expected) {
                 if (piece.sent() + 1 < 2) {

@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Members crash, one after the other, in a cluster whose network loses packets. How long until it is noticed, and who is wronged? */
+/** Crashes members one after another on a lossy network, and measures the detection time and the false positives. */
 final class CrashExperiment {
-    /** Long enough for the slowest suspicion; the next crash follows then. */
+    /** The time between crashes, which exceeds the longest suspicion timeout. */
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private static final Duration SETTLED = Duration.ofSeconds(5);
@@ -32,12 +32,12 @@ final class CrashExperiment {
     private double nodeSeconds;
     private long bytes;
 
-    /** What is wrong with the network. */
+    /** The packet loss of the network. */
     enum Conditions {
         GOOD("0"),
         LOSS_5("5 %"),
         LOSS_25("25 %"),
-        /** Half of what is sent to every 20th member is lost, and nothing of what they send. */
+        /** Every 20th member loses half of its incoming traffic, but none of its outgoing traffic. */
         ASYMMETRIC("50 % towards 1 in 20");
 
         private final String words;
@@ -61,7 +61,7 @@ final class CrashExperiment {
         this.conditions = conditions;
     }
 
-    /** Lets {@code count} members of a new cluster crash. */
+    /** Crashes {@code count} members of a new cluster. */
     CrashExperiment run(long seed, int count) {
         var cluster = new SimulatedCluster(seed, SimulatedCluster.Options.of(Profile.lan()));
         cluster.network().setLoss(conditions.loss());
@@ -77,7 +77,7 @@ final class CrashExperiment {
             do {
                 victim = cluster.node(random.nextInt(members));
             } while (!victim.isUp());
-            // The moment within everybody's interval is to be random as well.
+            // Randomize the crash time within the probe interval as well.
             cluster.pass(Duration.ofMillis(random.nextLong(1000)));
             watch.crash(victim);
             while (!watch.isDone() && cluster.now() - watch.at < PATIENCE.toNanos()) {
@@ -118,7 +118,7 @@ final class CrashExperiment {
                 }
                 ignorant.add(other.number);
                 if (known.state() == State.SUSPECT) {
-                    // Wrongly until now, where much is lost.
+                    // Under heavy loss, the victim may already have been falsely suspected.
                     suspectedAt = at;
                 }
             }

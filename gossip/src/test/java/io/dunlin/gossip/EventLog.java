@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What a member told, in order; waits for more of it by events, never by time alone. */
+/** The events that a member reported, in order. Waiting is event-driven, never a fixed sleep. */
 final class EventLog {
     private final String whose;
     private final List<String> events = new ArrayList<>();
@@ -21,7 +21,7 @@ final class EventLog {
         notifyAll();
     }
 
-    /** The first event that is such, however long ago or, within {@code patience}, to come. */
+    /** Returns the first matching event, waiting up to {@code patience} if there is none yet. */
     synchronized String await(String what, Duration patience, Predicate<String> isSuch) throws InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
         int seen = 0;
@@ -39,7 +39,7 @@ final class EventLog {
         }
     }
 
-    /** Those that are such, up to now. */
+    /** Returns the matching events so far. */
     synchronized List<String> all(Predicate<String> isSuch) {
         return events.stream().filter(isSuch).toList();
     }

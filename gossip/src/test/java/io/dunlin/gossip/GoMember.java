@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A member made of the real memberlist (src/test/go/agent.go), in a process of its own, on a port of 127.0.0.1 that was free. */
+/** A hashicorp/memberlist member (src/test/go/agent.go) in its own process, listening on a free port of 127.0.0.1. */
 @SuppressWarnings("try") // close() may be interrupted
 final class GoMember implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -33,7 +33,9 @@ final class GoMember implements AutoCloseable {
     private final EventLog log;
     private final String address;
 
-    /** Builds the program, once; a test that needs it is skipped where Debian's packages for it are absent, with that reason. */
+    /**
+     * Builds the agent once and returns its path. Skips the calling test if the required Debian packages are missing.
+     */
     static synchronized Path program() throws IOException, InterruptedException {
         if (program == null && unavailable == null) {
             Path built = Path.of("target", "go", "memberlist-agent").toAbsolutePath();
@@ -53,7 +55,10 @@ final class GoMember implements AutoCloseable {
         return Objects.requireNonNull(program);
     }
 
-    /** With the profile for members on one machine and {@link JavaMember#profile}, unless {@code flags} say otherwise. */
+    /**
+     * Starts an agent with the local profile, adjusted as in {@link JavaMember#profile}, unless {@code flags} override
+     * it.
+     */
     static GoMember start(String name, String... flags) throws IOException, InterruptedException {
         var command = new ArrayList<String>(List.of(program().toString(), "-name", name, "-quiet"));
         command.addAll(
@@ -86,12 +91,12 @@ final class GoMember implements AutoCloseable {
         return name;
     }
 
-    /** HOST:PORT. */
+    /** Returns the address as HOST:PORT. */
     String address() {
         return address;
     }
 
-    /** Writes a line to its standard input. */
+    /** Writes a line to the agent's standard input. */
     void command(String line) throws IOException {
         process.getOutputStream().write((line + "\n").getBytes(UTF_8));
         process.getOutputStream().flush();
@@ -117,7 +122,7 @@ final class GoMember implements AutoCloseable {
         log.await("line with \"" + part + "\"", PATIENCE, line -> line.contains(part));
     }
 
-    /** Events of that kind so far. */
+    /** Returns the events of the given kind so far. */
     List<String> all(String kind) {
         return events.all(event -> isOf(event, kind));
     }
@@ -126,14 +131,14 @@ final class GoMember implements AutoCloseable {
         return event.contains("\"ev\":\"" + kind + "\"");
     }
 
-    /** A field's value, which has no escapes; empty if there is none. */
+    /** Returns the value of a string field without escapes, or an empty string if the field is missing. */
     static String text(String event, String field) {
         String key = "\"" + field + "\":\"";
         int from = event.indexOf(key);
         return from < 0 ? "" : event.substring(from + key.length(), event.indexOf('"', from + key.length()));
     }
 
-    /** Ends it as kill −9 does, and waits for that: the next one may want its port. */
+    /** Kills the agent and waits for it to exit, so that its port can be reused. */
     @Override
     public void close() throws InterruptedException {
         process.destroyForcibly();

@@ -27,19 +27,17 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clusters of our members and of members made of the real memberlist, on loopback:
- *
+ * Tests mixed clusters of Dunlin and hashicorp/memberlist members on loopback:
  * <pre>
- *   this JVM: ours-1, ours-2, …   127.0.0.1, UDP and TCP   a process each: go-1, go-2, …
+ *   this JVM: ours-1, ours-2, …   127.0.0.1, UDP and TCP   one process each: go-1, go-2, …
  * </pre>
- *
- * Skipped where memberlist cannot be built (see {@link GoMember#program}).
+ * Skipped if the Go agent cannot be built (see {@link GoMember#program}).
  */
 @Timeout(120)
 class GoMemberlistLiveTest {
     /**
-     * By memberlist's formulas, of the local profile and up to six members: a probe of each takes at most two rounds of the others, and the
-     * suspicion at most 6 · 3 s; the news is everywhere within a second.
+     * The maximum detection time by memberlist's formulas, for the local profile and up to six members: two probe
+     * rounds, a suspicion timeout of 6 · 3 s, and one second of dissemination.
      */
     private static final Duration DETECTION = Duration.ofSeconds(2 * 5 + 18 + 1);
 
@@ -167,7 +165,7 @@ class GoMemberlistLiveTest {
             ours.await("message from go");
         }
 
-        // died, one on either side, at the same time
+        // one member of each implementation crashes at the same time
         long killed = System.nanoTime();
         go2.close();
         ours2.close();
@@ -178,7 +176,8 @@ class GoMemberlistLiveTest {
         assertThat(Duration.ofNanos(System.nanoTime() - killed)).isLessThan(DETECTION);
         assertThat(ours1.events().all(event -> event.startsWith("failed"))).hasSize(2);
 
-        // left; first theirs, which says so four times to any of the others, and two of those are dead
+        // graceful leave; the Go member goes first, since it sends only four announcements to random members, two of
+        // which are dead
         go3.command("leave");
         ours1.await("left go-3");
         go1.await("leave", event -> GoMember.text(event, "name").equals("go-3"));
@@ -213,7 +212,10 @@ class GoMemberlistLiveTest {
         return Base64.getEncoder().encodeToString(key);
     }
 
-    /** Addresses of this run alone, all with the same port, as protocol 1 takes for granted: it knows no ports of others. */
+    /**
+     * Returns a loopback address unique to this run. All members use the same port, because protocol version 1 does not
+     * transmit ports.
+     */
     private static String loopback(int host) {
         long pid = ProcessHandle.current().pid();
         return "127." + (1 + pid / 250 % 250) + "." + (1 + pid % 250) + "." + host;
@@ -279,7 +281,7 @@ class GoMemberlistLiveTest {
 
         ours.await("state state of go");
         go.await("merge", event -> GoMember.text(event, "data").equals("state of ours") && event.contains("true"));
-        // and when it is theirs to begin
+        // and also when the Go member starts the exchange
         go.await("merge", event -> GoMember.text(event, "data").equals("state of ours") && event.contains("false"));
     }
 
@@ -309,7 +311,7 @@ class GoMemberlistLiveTest {
             assertThat(member.gossip().members()).hasSize(1);
             assertThat(member.gossip().stats().drops()).isNotEmpty();
         }
-        assertThat(keyed.all("join")).hasSize(1); // its own
+        assertThat(keyed.all("join")).hasSize(1); // only its own join event
         assertThat(plain.all("join")).hasSize(1);
     }
 
@@ -328,7 +330,8 @@ class GoMemberlistLiveTest {
         go.awaitJoin("ours");
 
         go.command("keyring add " + base64(second));
-        go.command("send ours that the key is there"); // until then a packet by it is lost
+        // until the key is installed, packets encrypted with it are dropped
+        go.command("send ours that the key is there");
         ours.await("message that the key is there");
         assertThat(ring.install(second)).isEqualTo(KeyRing.Outcome.DONE);
         assertThat(ring.use(second)).isEqualTo(KeyRing.Outcome.DONE);
@@ -343,7 +346,7 @@ class GoMemberlistLiveTest {
         go.command("send ours after all");
         ours.await("message after all");
 
-        // and a member with the new key alone finds both
+        // a member that has only the new key discovers both
         var late = ours("late", config -> config.encrypted(KeyRing.of(second)).join(ours.address()));
         late.await("joined go");
         go.awaitJoin("late");
@@ -378,7 +381,7 @@ class GoMemberlistLiveTest {
             }
         }
 
-        // the tick of a member that tells its members is the clock: no event that would end the wait is to come
+        // no event marks the end of the wait, so use an agent's periodic member list as the clock
         var clock = go("clock", "-quiet=false", "-join", theirs.getFirst().address());
         long until = System.nanoTime() + whole.toNanos();
         clock.await("members", whole.plusSeconds(30), event -> System.nanoTime() >= until);
@@ -401,10 +404,10 @@ class GoMemberlistLiveTest {
         ours.await("joined go-1");
         var go2 = go("go-2", "-long-address", "-join", ours.address());
         go2.awaitJoin("go-1");
-        // what go-1 says itself is believed by who knew of it through us
+        // a member that learned of go-1 through us accepts updates from go-1 itself
         go1.command("meta new of go-1");
         go2.await("update", event -> GoMember.text(event, "meta").equals("new of go-1"));
-        go1.awaitJoin("go-2"); // else it may hear of the new metadata first, and see a join alone
+        go1.awaitJoin("go-2"); // otherwise it might receive the new metadata first, and report only a join
         go2.command("meta new of go-2");
         go1.await("update", event -> GoMember.text(event, "meta").equals("new of go-2"));
     }

@@ -32,10 +32,11 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member, a friend of it, and a stranger that sends the member whatever the input says: bytes as they are, or well-formed messages that lie.
- * No task of the member fails, it holds itself for alive whatever is said of it, it keeps no more than it was told, and it answers afterwards.
+ * Fuzzes a member that has one honest peer, by having an attacker send it raw bytes or well-formed but false messages.
+ * No task of the member may fail, it must stay alive in its own view, it must store no more than it received, and it
+ * must still respond afterwards.
  *
- * <p>An input is a sequence of what the stranger does: a byte that says what, two bytes of length, that many bytes it is made of.
+ * <p>An input is a sequence of attacker actions: a type byte, a two-byte length, and that many bytes of data.
  */
 class GossipAgentFuzzTest {
     private static final int LENGTH = 0x3fff;
@@ -43,7 +44,7 @@ class GossipAgentFuzzTest {
     private static final int REPEATED = 16;
     private static final int BY_STREAM = 32;
 
-    /** As many as one message of the stranger's can speak of, and then some. */
+    /** An upper bound on the number of members that one attacker message can mention. */
     private static final int MEMBERS_PER_MESSAGE = 1024;
 
     private static final State[] STATES = State.values();
@@ -188,7 +189,7 @@ class GossipAgentFuzzTest {
         }
     }
 
-    // ---- what the stranger's messages are made of
+    // ---- building blocks of the attacker's messages
 
     private static int number(ByteBuffer bytes) {
         return bytes.hasRemaining() ? bytes.get() & 0xff : 0;

@@ -65,7 +65,7 @@ class GossipConfigTest {
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
-                mistake(config -> config.listen("a b"), "a b", "allowed"),
+                mistake(config -> config.listen("a b"), "a b", "expected a host name"),
                 mistake(config -> config.advertise("1.2.3.4:99999"), "99999", "0 to 65535"),
                 mistake(config -> config.label("é".repeat(128)), "256 bytes", "255"),
                 mistake(config -> config.meta(Bytes.wrap(new byte[513])), "513 bytes", "512"),
@@ -78,7 +78,7 @@ class GossipConfigTest {
                 mistake(
                         config -> config.join(Collections.nCopies(65, "a").toArray(String[]::new)),
                         "65 seeds",
-                        "up to 64"));
+                        "the maximum is 64"));
     }
 
     private static Arguments mistake(UnaryOperator<GossipConfig> change, String given, String allowed) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a program that embeds members meets, on loopback. */
+/** Tests the embedding API on loopback. */
 @Timeout(60)
 class GossipTest {
     private static final GossipConfig CONFIG =
@@ -77,7 +77,7 @@ class GossipTest {
         var a = member("a");
         var b = member("b", a.address());
         a.await("joined b");
-        b.await("joined a"); // who knows nobody yet has nobody to tell
+        b.await("joined a"); // a member that knows no peers cannot announce that it leaves
 
         b.gossip().leave(Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS);
         b.close();
@@ -235,11 +235,11 @@ class GossipTest {
         a.close();
         a.close();
 
-        pending.handle((joined, failure) -> joined).get(20, TimeUnit.SECONDS); // it ended, however it did
+        pending.handle((joined, failure) -> joined).get(20, TimeUnit.SECONDS); // the future completed, normally or not
         assertThatIllegalStateException()
                 .isThrownBy(() -> a.broadcast(Bytes.EMPTY))
                 .withMessage("gossip \"a\" is closed");
-        // its port is free again
+        // the port has been released
         open.push(Gossip.start(CONFIG.listen(HostPort.text(local.address()))));
     }
 
@@ -304,7 +304,7 @@ class GossipTest {
         var a = Gossip.start(CONFIG, new GossipListener() {
             @Override
             public void updated(Member member) {
-                held.join(); // the loop stands still, and sends nothing
+                held.join(); // block the event loop, so that nothing is sent
             }
         });
         open.push(a);
@@ -316,7 +316,7 @@ class GossipTest {
         }
         held.complete(null);
 
-        // those before the update was told may be through already
+        // broadcasts submitted before the listener blocked may already have completed
         assertThat(taken).isBetween(UserMessages.MAX_BROADCASTS, UserMessages.MAX_BROADCASTS + 9);
     }
 }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What keeps a member's thread alive, and tells it that it stood still. */
+/** Tests exception isolation on the protocol thread, and pause detection. */
 class GuardTest {
     private final VirtualTime time = new VirtualTime();
     private final SimulatedHost host = new SimulatedHost(new SimulatedNetwork(time, 1), 1);

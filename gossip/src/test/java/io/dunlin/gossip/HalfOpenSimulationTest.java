@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A host whose firewall lets gossip's streams through and none of its packets, on virtual time. */
+/** Simulates a host whose firewall admits gossip over TCP but blocks UDP. */
 class HalfOpenSimulationTest {
     private static final class Talking extends NoLayer {
         final List<String> heard = new ArrayList<>();

@@ -48,7 +48,7 @@ class HalfOpenWatchTest {
     void aMemberThatStartsAnewOrFailsIsNoSuchCase() {
         watch.streamFailed(PEER);
         watch.streamFailed(PEER);
-        watch.answeredByPacket(PEER); // it is back
+        watch.answeredByPacket(PEER); // the member has returned
         watch.streamCame(PEER);
         watch.streamFailed(PEER);
         watch.streamFailed(PEER);

@@ -6,20 +6,26 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 
-/** A member of ours on a port of 127.0.0.1 that was free, and what it told its listener: "joined NAME", "message TEXT" and so on. */
+/**
+ * A Dunlin member on a free port of 127.0.0.1 that records its listener events, such as "joined NAME" and "message
+ * TEXT".
+ */
 final class JavaMember implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** Between push/pulls: news that gossip missed is not to be waited for as long as the profiles have it. */
+    /** The push/pull interval, shortened so that tests need not wait long for updates that gossip missed. */
     static final Duration REPAIR = Duration.ofSeconds(1);
 
-    /** As in the LAN profile: with the local one a member's last two packets may both go to members that died just before. */
+    /**
+     * The retransmit multiplier of the LAN profile. With that of the local profile, both of a member's last packets may
+     * go to members that have just died.
+     */
     static final int RETRANSMIT = 4;
 
     private final Gossip gossip;
     private final EventLog events;
 
-    /** With the {@link #profile}, unless {@code change} says otherwise. */
+    /** Starts a member with {@link #profile}, unless {@code change} overrides it. */
     static JavaMember start(String name, UnaryOperator<GossipConfig> change) throws IOException {
         return new JavaMember(
                 change.apply(GossipConfig.named(name).listen("127.0.0.1:0").profile(profile())));
@@ -34,7 +40,7 @@ final class JavaMember implements AutoCloseable {
         });
     }
 
-    /** The profile for members on one machine, but that news comes to all sooner. */
+    /** Returns the local profile, adjusted for faster dissemination. */
     static Profile profile() {
         Profile local = Profile.local();
         return new Profile(
@@ -90,7 +96,7 @@ final class JavaMember implements AutoCloseable {
         return gossip.config().name();
     }
 
-    /** HOST:PORT. */
+    /** Returns the address as HOST:PORT. */
     String address() {
         return HostPort.text(gossip.local().address());
     }

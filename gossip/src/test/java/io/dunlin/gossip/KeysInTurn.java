@@ -22,14 +22,17 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * A cluster on virtual time some of whose members are given keys that turn, each at a moment of its own, as a rotation gives them: a new one to
- * all, and when all have it, and a while after, the old ones are taken away. The others are like members made of memberlist: they know the ring
- * alone. All is drawn from a seed.
+ * Simulates key rotation in a cluster. Some members receive each new key at a random time, and their old keys are
+ * removed a while after all have it. The other members behave like plain memberlist and know only the key ring. All
+ * randomness derives from a seed.
  */
 final class KeysInTurn {
-    /** Within it all are given a new key. */
+    /** The period within which all members receive a new key. */
     static final Duration SPREAD = Duration.ofSeconds(5);
-    /** After that the old ones are taken away: what is known of a member's keys is everywhere by then, whatever is lost. */
+    /**
+     * The delay before old keys are removed. It is long enough for key announcements to reach every member despite
+     * packet loss.
+     */
     static final Duration GRACE = Duration.ofSeconds(30);
 
     private static final byte[] JOIN_KEY = new byte[16];
@@ -43,8 +46,10 @@ final class KeysInTurn {
     private boolean isApart;
 
     /**
-     * @param turning members with keys that turn
-     * @param plain members without, whose numbers follow
+     * Creates a cluster.
+     *
+     * @param turning the number of members with rotating keys
+     * @param plain the number of members without them, which are numbered last
      */
     KeysInTurn(long seed, int turning, int plain) {
         this.seed = seed;
@@ -66,7 +71,7 @@ final class KeysInTurn {
         return List.of(SimulatedNetwork.address(0), SimulatedNetwork.address(1), SimulatedNetwork.address(2));
     }
 
-    /** Gives a new key to those of these numbers whose keys turn, and takes away what they had. */
+    /** Rotates the keys of the members in the given range that have rotating keys. */
     void turn(int from, int to) {
         var key = new byte[16];
         random.nextBytes(key);
@@ -101,7 +106,7 @@ final class KeysInTurn {
         }
     }
 
-    /** A member's process ends and starts at once, with nothing but the ring; what it had comes back after a while, as it is given it again. */
+    /** Restarts a member with only the key ring. Its rotating key is supplied again after a delay. */
     void wipe(int number) {
         Deque<byte[]> had = new ArrayDeque<>(ringOf(number));
         ringOf(number).clear();
@@ -115,7 +120,7 @@ final class KeysInTurn {
         });
     }
 
-    /** Those below {@code border} and the others do not hear each other; until {@link #heal}. */
+    /** Partitions the members below {@code border} from the others until {@link #heal} is called. */
     void cut(int border, double loss) {
         isApart = true;
         cluster.network().setLoss((from, to) -> from.number() < border == to.number() < border ? loss : 1);
@@ -133,12 +138,15 @@ final class KeysInTurn {
         return random.nextInt(bound);
     }
 
-    /** Members that lived and were declared dead, though nobody was cut off, and by whom. */
+    /** Returns the false positives: live members that were declared dead outside a partition, and by whom. */
     Set<String> wronged() {
         return wronged;
     }
 
-    /** What crossed the network: how much of it a reader opens who has the ring alone, of that between members whose keys turn, and of the rest. */
+    /**
+     * An eavesdropper that has only the key ring. It counts how much traffic it can decrypt, separately for traffic
+     * between members with rotating keys and all other traffic.
+     */
     final class Listener implements SimulatedNetwork.Tap {
         private final PacketCodec packets = new PacketCodec("", KeyRing.of(JOIN_KEY), false, random);
         private final StreamCodec streams = new StreamCodec("", KeyRing.of(JOIN_KEY), false, random);

@@ -8,12 +8,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is promised of keys that turn, on simulated clusters: whoever has which, all hear each other, and by the newest keys that can be. */
+/**
+ * Tests key rotation in simulated clusters: whichever keys the members have, they all stay connected and use the newest
+ * shared key.
+ */
 class KeysInTurnTest {
     private static final Duration STEP = Duration.ofMillis(100);
     private static final int SEEDS = 3;
 
-    /** Packets lost, late, doubled, overtaking each other. */
+    /** Returns a cluster whose packets are lost, delayed, duplicated and reordered. */
     private static KeysInTurn inBadWeather(long seed, int turning, int plain, double loss) {
         var keys = new KeysInTurn(seed, turning, plain);
         keys.cluster.network().setFaults(new SimulatedNetwork.Faults(100_000, 20_000_000, 0.05, 0.05, 100_000_000));

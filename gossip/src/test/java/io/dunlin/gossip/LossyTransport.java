@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A transport that loses a share of the packets, each way. */
+/** A transport that drops a fraction of the packets in each direction. */
 record LossyTransport(Transport whole, double loss, RandomGenerator random) implements Transport {
     @Override
     public InetSocketAddress start(Receiver receiver) throws IOException {

@@ -117,7 +117,7 @@ class MemberTableTest {
         assertThat(snapshot.live()).hasSize(1);
     }
 
-    /** Each step is a member and what becomes of it; time passes with each. */
+    /** Compares the table with a map. Each step selects a member and its new state, and advances the time. */
     @Property
     void agreesWithAMap(@ForAll @Size(max = 300) List<@IntRange(max = 399) Integer> steps) {
         var tested = new MemberTable(new SplittableRandom(7), Long.MAX_VALUE);

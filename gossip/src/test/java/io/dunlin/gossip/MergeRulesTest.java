@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Known is incarnation 5; each row has the verdicts on incarnations 4, 5 and 6. */
+/** In these tests the known incarnation is 5, and each row lists the verdicts for incarnations 4, 5 and 6. */
 class MergeRulesTest {
     private static final InetSocketAddress HERE = SimulatedNetwork.address(1);
     private static final InetSocketAddress THERE = SimulatedNetwork.address(2);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Members of one cluster meet others, on virtual time. */
+/** Tests the detection of merging clusters, on virtual time. */
 class MergeWatchTest {
     private static final Duration A_MINUTE = Duration.ofMinutes(1);
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Nothing above membership. */
+/** A layer that does nothing. */
 class NoLayer implements Layer {
     @Override
     public void start(Membership membership) {}

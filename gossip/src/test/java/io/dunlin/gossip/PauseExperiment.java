@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /**
- * Lifeguard's experiment: some members stand still again and again, for seconds. That they are held dead at times is right; how many healthy
- * ones do they take with them?
+ * The experiment from the Lifeguard paper: some members repeatedly pause for seconds. Declaring them dead is correct;
+ * the experiment counts how many healthy members are declared dead as well.
  */
 final class PauseExperiment {
     static final String HEADER = """
@@ -28,7 +28,7 @@ final class PauseExperiment {
     private long wronged;
     private long wrongedByHealthy;
 
-    /** What stands still. */
+    /** The part of an unhealthy member that is paused. */
     enum Illness {
         PROCESS("the process"),
         PACKETS("its packets, both ways");
@@ -40,7 +40,7 @@ final class PauseExperiment {
         }
     }
 
-    /** The members with the lowest numbers are the ill ones. */
+    /** Creates an experiment in which the members with the lowest numbers are the unhealthy ones. */
     PauseExperiment(int members, int ill, Illness illness, boolean lifeguard, Duration duration) {
         this.members = members;
         this.ill = ill;

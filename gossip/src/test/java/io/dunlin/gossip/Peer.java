@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** A host in the simulated network that says what the test tells it to, and keeps what it hears. */
+/** A scripted host in the simulated network, which sends what the test specifies and records what it receives. */
 final class Peer implements Transport.Receiver {
     private final SimulatedHost host;
     private final PacketCodec packets = new PacketCodec("", null, false, new SplittableRandom(1));
@@ -32,7 +32,7 @@ final class Peer implements Transport.Receiver {
         return host.address();
     }
 
-    /** From now on it answers pings. */
+    /** Makes this peer acknowledge pings. */
     Peer thatAcknowledges() {
         acknowledges = true;
         return this;
@@ -50,7 +50,7 @@ final class Peer implements Transport.Receiver {
         host.send(to.host.address(), packet);
     }
 
-    /** What a call is answered with; null for nothing. Time passes until it is. */
+    /** Sends a stream request and advances time until it completes. Returns the response, or null if there is none. */
     @Nullable
     Message call(SimulatedCluster cluster, SimulatedCluster.Node to, byte[] request) {
         var answers = new ArrayList<Message>();
@@ -72,12 +72,12 @@ final class Peer implements Transport.Receiver {
         return call(cluster, to, streams.encode(request));
     }
 
-    /** Makes itself a member in the eyes of {@code to}. */
+    /** Announces this peer as a member to {@code to}. */
     void introduce(SimulatedCluster.Node to, String name, long incarnation) {
         send(to, new Alive(incarnation, name, address(), Bytes.EMPTY, ProtocolConfig.SPOKEN));
     }
 
-    /** All of that kind that came by packet since it was last asked. */
+    /** Returns and clears the messages of the given type that were received in packets. */
     <M extends Message> List<M> heard(Class<M> kind) {
         var found = heard.stream().filter(kind::isInstance).map(kind::cast).toList();
         heard.removeIf(kind::isInstance);

@@ -15,11 +15,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Any packets and streams in any order, from a member and in its name: no exception, nothing that grows without bound, and afterwards the
- * member is who it was, answers pings and can tell what it knows.
+ * Fuzzes a member with arbitrary packets and streams in any order, including forged ones. There must be no exception
+ * and no unbounded growth. Afterwards the member must keep its identity, acknowledge pings and serve push/pull.
  *
- * <p>An input is a sequence of arrivals: a byte that says how it comes (1: by stream; the rest: how much time passes then), two bytes of
- * length, its bytes.
+ * <p>An input is a sequence of arrivals: a control byte (bit 0 selects a stream; the other bits give the time that
+ * passes next), a two-byte length, and the data.
  */
 class ProtocolFuzzTest {
     private static final int PASSING_MILLIS = 50;

@@ -28,7 +28,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** One member, and peers that say what they like. */
+/** Tests one member against scripted peers. */
 class ProtocolTest {
     private static final Duration A_MOMENT = Duration.ofMillis(20);
     private static final Duration A_PROBE = Duration.ofMillis(1200);
@@ -41,11 +41,11 @@ class ProtocolTest {
     private final Peer peer = new Peer(cluster, 100).thatAcknowledges();
 
     ProtocolTest() {
-        // What is sent first comes first: which order is meant matters here.
+        // Use a fixed latency, because these tests depend on the order of delivery.
         cluster.network().setFaults(new SimulatedNetwork.Faults(100_000, 100_000, 0, 0, 0));
     }
 
-    /** Keeps the user messages. */
+    /** A layer that records user messages. */
     private static final class Recording extends NoLayer {
         private final List<String> messages = new ArrayList<>();
 
@@ -140,7 +140,7 @@ class ProtocolTest {
         assertThat(drops(DropReason.UNASKED_ACK)).isEqualTo(2);
     }
 
-    // ---- what is said of others
+    // ---- updates about other members
 
     @Test
     void aSuspectIsToldWithThePing() {
@@ -207,7 +207,7 @@ class ProtocolTest {
         peer.send(node, new Dead(1, "peer", "x"));
         cluster.pass(A_MOMENT);
         peer.introduce(node, "peer", 9);
-        cluster.pass(A_PROBE); // which the other answers
+        cluster.pass(A_PROBE); // the old address responds to the probe
         assertThat(known("peer").state()).isEqualTo(State.DEAD);
         assertThat(drops(DropReason.NAME_CONFLICT)).isEqualTo(1);
         cluster.pass(Duration.ofSeconds(31));
@@ -233,11 +233,12 @@ class ProtocolTest {
         var silent = new Peer(cluster, 102);
         silent.introduce(node, "peer", 5);
         cluster.pass(A_MOMENT);
-        other.introduce(node, "peer", 4); // old news
+        other.introduce(node, "peer", 4); // a stale incarnation
         cluster.pass(A_PROBE);
         assertThat(known("peer").address()).isEqualTo(silent.address());
         other.introduce(node, "peer", 6);
-        cluster.pass(A_PROBE.multipliedBy(3)); // it trusts itself less by now, as nobody answers
+        // probes take longer here, because missed acks have raised the local health score
+        cluster.pass(A_PROBE.multipliedBy(3));
         assertThat(known("peer").address()).isEqualTo(other.address());
         assertThat(known("peer").state()).isEqualTo(State.ALIVE);
     }
@@ -271,7 +272,7 @@ class ProtocolTest {
         assertThat(drops(DropReason.NAME)).isEqualTo(1);
     }
 
-    // ---- what is said of this member
+    // ---- updates about the local member
 
     @Test
     void anAccusationIsAnsweredWithAGreaterIncarnation() {
@@ -361,7 +362,7 @@ class ProtocolTest {
                         PushPull.class,
                         state -> assertThat(state.nodes())
                                 .extracting(each -> each.versions().delegate())
-                                .containsExactly(2)); // what serf understands
+                                .containsExactly(2)); // a version that Serf supports
         assertThat(known("serf").state()).isEqualTo(State.ALIVE);
 
         var plain = new NodeState("plain", peer.address(), Bytes.EMPTY, 1, State.ALIVE, new Versions(1, 5, 2, 0, 0, 0));
@@ -391,7 +392,7 @@ class ProtocolTest {
         assertThat(layer.messages).containsExactly("by packet", "by stream");
     }
 
-    // ---- this member's own doings
+    // ---- local operations
 
     @Test
     void leavingIsToldAndThenOver() {
@@ -411,7 +412,10 @@ class ProtocolTest {
         assertThat(peer.heard(Ping.class)).isEmpty();
     }
 
-    /** It says so a few times only: said to those who failed a moment ago, it could be heard by nobody. */
+    /**
+     * A leave is transmitted only a few times. If it were sent to members that have just failed, no live member might
+     * receive it.
+     */
     @Test
     void leavingIsToldToNoneOfThoseWhoFailed() {
         peer.introduce(node, "peer", 5);

@@ -3,14 +3,14 @@ package io.dunlin.gossip;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Nothing happens. What does it cost, and does anybody see ghosts? */
+/** Measures the traffic and the false positives of an idle cluster. */
 final class QuietExperiment {
     static final String HEADER = """
             | members | compressed | false positives / node-hour | B / node-second |
             |---|---|---|---|
             """;
 
-    /** What the start itself causes is over. */
+    /** The time after which startup traffic has subsided. */
     private static final Duration SETTLED = Duration.ofSeconds(30);
 
     private final int members;

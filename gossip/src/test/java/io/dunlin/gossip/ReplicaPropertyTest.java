@@ -16,8 +16,8 @@ import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One owner and some that follow it, who tell each other ranges in any order, late, twice and in small pieces, and remember few removals.
- * The model is the owner's rows as of each version.
+ * Tests one owner and several replicas that keep few tombstones and exchange ranges that are reordered, delayed,
+ * duplicated and fragmented. The model is the owner's rows at each version.
  */
 class ReplicaPropertyTest {
     private static final OwnerRows.Changes UNHEARD = (before, after) -> {};
@@ -51,14 +51,14 @@ class ReplicaPropertyTest {
                         change(owner, random, now);
                     }
                     RowRange range = owner.range(new Want("owner", 7, told, told), 1000);
-                    // With so few removals remembered, even the newest news may have to be told from the beginning.
+                    // With so few tombstones, even the latest update may require a full transfer.
                     if (range != null && range.from() == told) {
                         news.add(range);
                     }
                 }
                 case 2, 3 -> {
                     if (!news.isEmpty()) {
-                        // any news, however old
+                        // any update, however old
                         replica.apply(news.get(random.nextInt(news.size())), false, now, watcher);
                     }
                 }
@@ -106,7 +106,7 @@ class ReplicaPropertyTest {
         }
     }
 
-    /** Settled rows are those of their version; in between there are only rows that were or will be. */
+    /** Checks that settled rows match their version, and that unsettled rows all exist in some version. */
     private void check(Replica replica, Map<String, Row> seen, long seed) {
         OwnerRows rows = replica.rows();
         var content = content(rows);

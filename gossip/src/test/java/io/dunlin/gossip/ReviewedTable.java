@@ -8,7 +8,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A table of results that is a reviewed file: what differs is written to target/, to be looked at and put in the other's place. */
+/**
+ * Compares a table of results with a golden file. A table that differs is written to target/, so that it can be
+ * reviewed and replace the golden file.
+ */
 final class ReviewedTable {
     private ReviewedTable() {}
 

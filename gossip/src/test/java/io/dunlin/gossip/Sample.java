@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/** Times that were measured, and what is told of them. */
+/** A sample of measured durations and its summary statistics. */
 final class Sample {
     private final List<Double> seconds = new ArrayList<>();
 
@@ -17,7 +17,7 @@ final class Sample {
         return seconds.size();
     }
 
-    /** The smallest value that {@code share} of all do not exceed. */
+    /** Returns the smallest value that is at least as large as the fraction {@code share} of the sample. */
     double percentile(double share) {
         var sorted = new ArrayList<>(seconds);
         Collections.sort(sorted);
@@ -32,7 +32,7 @@ final class Sample {
         return percentile(1);
     }
 
-    /** Median, 99th percentile and maximum, in seconds. */
+    /** Returns the median, 99th percentile and maximum, in seconds. */
     @Override
     public String toString() {
         return String.format(Locale.ROOT, "%.1f / %.1f / %.1f", median(), percentile(0.99), max());

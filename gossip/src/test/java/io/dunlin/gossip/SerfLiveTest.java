@@ -14,10 +14,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clusters of our members and of Serf's agents, on loopback. Skipped where Serf is missing (see {@link SerfMember}). */
+/**
+ * Tests mixed clusters of Dunlin members and Serf agents on loopback. Skipped if Serf is not installed (see
+ * {@link SerfMember}).
+ */
 @Timeout(120)
 class SerfLiveTest {
-    /** By memberlist's formulas, as in {@link GoMemberlistLiveTest}. */
+    /** The maximum detection time by memberlist's formulas; see {@link GoMemberlistLiveTest}. */
     private static final Duration DETECTION = Duration.ofSeconds(2 * 5 + 18 + 1);
 
     private final Deque<AutoCloseable> members = new ArrayDeque<>();
@@ -48,7 +51,7 @@ class SerfLiveTest {
         ours.await("joined serf-1");
         first.awaitLog("EventMemberJoin: ours");
 
-        // one that knows nobody but us, who have company by now
+        // a member that joins through ours, which already has peers
         var other = ours("other", config -> config.join(ours.address()).tables(TableLimits.DEFAULT));
         first.awaitLog("EventMemberJoin: other");
         var second = serf("serf-2", "-join=" + other.address());
@@ -56,7 +59,8 @@ class SerfLiveTest {
         second.awaitLog("EventMemberJoin: serf-1");
         second.awaitLog("EventMemberJoin: ours");
 
-        // serf's local profile tells an event twice in all (RetransmitMult 2 in memberlist's config.go), to any members
+        // Serf's local profile sends an event only twice (RetransmitMult 2 in memberlist's config.go), to random
+        // members
         Predicate<String> deploy = event -> event.startsWith("message ") && event.contains("deploy");
         for (int i = 0; i < 100 && ours.events().all(deploy).isEmpty(); i++) {
             second.ask("event", "deploy", "v" + i);
@@ -65,7 +69,7 @@ class SerfLiveTest {
         other.gossip().tables().table("t").put("k", Bytes.utf8("v")).get(10, TimeUnit.SECONDS);
         ours.close();
         first.awaitLog("EventMemberFailed: ours");
-        // serf has a word for each message that it does not know
+        // Serf logs an error for every message that it does not recognize
         assertThat(first.log("[ERR] serf")).isEmpty();
         assertThat(second.log("[ERR] serf")).isEmpty();
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A serf agent in a process of its own. */
+/** A Serf agent in its own process. */
 @SuppressWarnings("try") // close() may be interrupted
 final class SerfMember implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -27,7 +27,7 @@ final class SerfMember implements AutoCloseable {
     private final String control;
     private final EventLog log;
 
-    /** Skips the test where there is no serf. */
+    /** Starts an agent. Skips the calling test if Serf is not installed. */
     static SerfMember start(String name, String... flags) throws IOException, InterruptedException {
         assumeThat(isInstalled()).as("needs serf: apt-get install serf").isTrue();
         String address = "127.0.0.1:" + freePort();
@@ -63,14 +63,14 @@ final class SerfMember implements AutoCloseable {
         }
     }
 
-    /** One that is free now, for both protocols. */
+    /** Returns a port that is currently free for both UDP and TCP. */
     private static int freePort() throws IOException {
         while (true) {
             try (var udp = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1"));
                     var tcp = new ServerSocket(udp.getLocalPort(), 1, InetAddress.ofLiteral("127.0.0.1"))) {
                 return tcp.getLocalPort();
             } catch (BindException e) {
-                // another program has it for TCP: the next one
+                // the TCP port is in use, so try another
             }
         }
     }
@@ -83,7 +83,7 @@ final class SerfMember implements AutoCloseable {
         log.await("line with \"" + part + "\"", PATIENCE, line -> line.contains(part));
     }
 
-    /** So many lines of it. */
+    /** Waits until {@code times} log lines contain {@code part}. */
     void awaitLog(String part, int times) throws InterruptedException {
         var seen = new AtomicInteger();
         log.await(
@@ -92,12 +92,12 @@ final class SerfMember implements AutoCloseable {
                 line -> line.contains(part) && seen.incrementAndGet() == times);
     }
 
-    /** Its lines so far with that part. */
+    /** Returns the log lines so far that contain {@code part}. */
     List<String> log(String part) {
         return log.all(line -> line.contains(part));
     }
 
-    /** What a command of {@code serf} answers. */
+    /** Runs a {@code serf} command against this agent and returns its output. */
     String ask(String command, String... arguments) throws IOException, InterruptedException {
         var all = new ArrayList<String>(List.of("serf", command, "-rpc-addr=" + control));
         all.addAll(List.of(arguments));
@@ -108,7 +108,7 @@ final class SerfMember implements AutoCloseable {
         return answer;
     }
 
-    /** Ends it, and waits for that: the next one may want its port. */
+    /** Kills the agent and waits for it to exit, so that its port can be reused. */
     @Override
     public void close() throws InterruptedException {
         process.destroyForcibly();

@@ -19,7 +19,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many members in one JVM, in one thread, on virtual time. Messages pass through the real codecs. All is drawn from one seed.
+ * A cluster of many members on one thread and on virtual time. Messages pass through the real codecs. All randomness
+ * derives from one seed.
  */
 final class SimulatedCluster {
     private final long seed;
@@ -32,11 +33,11 @@ final class SimulatedCluster {
     private int hostsMade;
 
     /**
-     * How members are made.
+     * The settings for new members.
      *
-     * @param layer what rides on the member of that number
+     * @param layer creates the application layer for a member number
      * @param compress whether packets and streams are compressed
-     * @param keys what the member of that number encrypts by; null: nothing is encrypted
+     * @param keys returns the keys for a member number, or null for no encryption
      */
     record Options(
             Profile profile,
@@ -48,7 +49,7 @@ final class SimulatedCluster {
             return new Options(profile, true, false, number -> new NoLayer(), number -> null);
         }
 
-        /** The same without Lifeguard: plain SWIM as its paper has it. */
+        /** Returns these options with Lifeguard disabled, which gives plain SWIM as published. */
         Options withoutLifeguard() {
             var plain = new Profile(
                     profile.probeInterval(),
@@ -79,7 +80,7 @@ final class SimulatedCluster {
         }
     }
 
-    /** What a member noticed. */
+    /** A membership event that a member observed. */
     enum Event {
         JOINED,
         UPDATED,
@@ -87,12 +88,12 @@ final class SimulatedCluster {
         GONE
     }
 
-    /** Is told of all that any member notices. */
+    /** Receives the events of all members. */
     interface Watcher {
         void saw(Node by, Event what, Member member);
     }
 
-    /** A member. */
+    /** A simulated member. */
     final class Node {
         final int number;
         final String name;
@@ -220,7 +221,7 @@ final class SimulatedCluster {
         time.pass(duration.toNanos());
     }
 
-    /** Starts {@code count} members that know each other from the beginning, as those of a cluster do that has been there for a while. */
+    /** Starts {@code count} members that already know each other, as in a cluster that has been running for a while. */
     void startFormed(int count) {
         for (int i = 0; i < count; i++) {
             start(i);
@@ -235,7 +236,7 @@ final class SimulatedCluster {
         }
     }
 
-    /** Starts a member that knows nobody, on the host of its number. */
+    /** Starts a member without any known peers, on the host with the same number. */
     Node start(int number) {
         var node = new Node(number, number);
         while (nodes.size() <= number) {
@@ -250,7 +251,7 @@ final class SimulatedCluster {
         return node;
     }
 
-    /** Whether each of {@code members} that is up holds exactly those that are up for alive. */
+    /** Returns whether each running member in {@code members} considers exactly the running members alive. */
     boolean agrees(List<Node> members) {
         List<Node> up = members.stream().filter(Node::isUp).toList();
         for (Node node : up) {
@@ -268,7 +269,10 @@ final class SimulatedCluster {
         return true;
     }
 
-    /** Lets time pass until all who are up agree; for how long it had to, in nanoseconds, or −1 if {@code atMost} was not enough. */
+    /**
+     * Advances time until all running members agree. Returns the elapsed nanoseconds, or −1 if they do not agree within
+     * {@code atMost}.
+     */
     long passUntilAgreed(Duration step, Duration atMost) {
         long start = now();
         while (now() - start < atMost.toNanos()) {
@@ -280,7 +284,7 @@ final class SimulatedCluster {
         return -1;
     }
 
-    /** Bytes that all have sent. */
+    /** Returns the total bytes sent by all members. */
     long sent() {
         return nodes.stream().mapToLong(node -> node.host.sent()).sum();
     }

@@ -50,7 +50,7 @@ class SimulatedClusterTest {
         assertThat(joined(1, 50).passUntilAgreed(STEP, Duration.ofSeconds(10))).isPositive();
     }
 
-    /** Says a lot to whoever comes, as a layer does that tells a newcomer what there is. */
+    /** A layer that sends many messages to each new member, as an initial state transfer would. */
     private static final class Talkative extends NoLayer {
         private @Nullable Membership membership;
 
@@ -67,7 +67,10 @@ class SimulatedClusterTest {
         }
     }
 
-    /** News is sent a few times only: what is said to the newcomer alone must not use up the news that it came. */
+    /**
+     * An update is transmitted only a few times, so messages to the new member must not use up the transmissions of its
+     * join.
+     */
     @Test
     void allHearOfANewcomerAtOnceHoweverMuchIsSaidToIt() {
         for (long seed = 0; seed < 100; seed++) {
@@ -119,7 +122,7 @@ class SimulatedClusterTest {
     void whoRestartsWithAnOlderClockIsBelievedAllTheSame() {
         var cluster = joined(1, 10);
         cluster.pass(Duration.ofSeconds(10));
-        // Refutations have carried its incarnation beyond what its clock will begin with.
+        // Refutations raise its incarnation above the value that its clock will yield after the restart.
         var peer = new Peer(cluster, 100);
         long said = cluster.node(4).self().incarnation() + 500;
         peer.send(cluster.node(4), new Suspect(said, "node-00004", "x"));
@@ -135,7 +138,7 @@ class SimulatedClusterTest {
         assertThat(again.self().incarnation()).isGreaterThan(said);
     }
 
-    /** Three days apart: neither half knows that the other was ever there, but all know the seeds. */
+    /** After a partition of three days, each half has forgotten the other, but all members still know the seeds. */
     @Test
     void halvesThatForgotEachOtherMeetAtTheSeeds() {
         var slow = new Profile(
@@ -166,7 +169,7 @@ class SimulatedClusterTest {
                 .isPositive();
     }
 
-    /** Whatever befalls packets for a while, all agree in the end. A failure prints its seed. */
+    /** All members converge after a period of arbitrary network faults. A failure prints its seed. */
     @Property(tries = 15, shrinking = ShrinkingMode.OFF)
     void allAgreeOnceTheNetworkIsGoodAgain(@ForAll long seed) {
         var random = new SplittableRandom(seed);
@@ -197,7 +200,7 @@ class SimulatedClusterTest {
         assertThat(cluster.agrees(cluster.nodes())).as("%s", cluster).isTrue();
     }
 
-    /** No bytes, and no order of messages, do more than to be counted: a member under fire still has its thread. */
+    /** Random bytes in any order are only counted, and never stop a member's thread. */
     @Property(tries = 20, shrinking = ShrinkingMode.OFF)
     void randomBytesHarmNobody(@ForAll long seed) {
         var cluster = joined(seed, 3);

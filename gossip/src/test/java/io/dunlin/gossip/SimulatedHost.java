@@ -12,22 +12,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host with one process: its clock and its transport. Two things can befall it for a while:
- *
+ * The clock and transport of a simulated host with one process. Two temporary faults can be injected:
  * <ul>
- *   <li>The process stands still, as one does that is stopped, swapped out or collects garbage: packets wait in a buffer of the size that
- *       Linux gives a socket, and timers are late. When it goes on, all timers that are due run first and only then are packets read, which
- *       is the worst order for a failure detector.
- *   <li>What it sends and what is sent to it stands still, as in Lifeguard's experiments, while its timers run: it hears nobody, and what it
- *       makes of that goes out all at once.
+ *   <li>A process pause, as caused by SIGSTOP, swapping or garbage collection. Packets queue in a buffer of Linux's
+ *       default socket size, and timers are late. On resume, all due timers run before any packet is read, which is the
+ *       worst order for a failure detector.
+ *   <li>Blocked traffic, as in the Lifeguard experiments. Timers keep running while nothing is sent or received, and
+ *       the queued output is sent all at once afterwards.
  * </ul>
  */
 final class SimulatedHost implements Clock, Transport {
-    /** Linux' default (net.core.rmem_default), and what it charges for a small packet. */
+    /**
+     * Linux's default receive buffer size (net.core.rmem_default). {@link #PACKET_COST} is what it charges for a small
+     * packet.
+     */
     private static final int BUFFER = 212_992;
 
     private static final int PACKET_COST = 768;
-    /** The wall clock when virtual time begins: 1 January 2026. */
+    /** The wall-clock time at the start of the simulation: 1 January 2026. */
     private static final long WALL_AT_START = 1_767_225_600_000L;
 
     private final SimulatedNetwork network;
@@ -58,7 +60,7 @@ final class SimulatedHost implements Clock, Transport {
         return address;
     }
 
-    /** Bytes that it sent, headers included. */
+    /** Returns the bytes sent, including headers. */
     long sent() {
         return sent;
     }
@@ -71,18 +73,18 @@ final class SimulatedHost implements Clock, Transport {
         return down;
     }
 
-    /** The host vanishes: nothing runs, nothing is answered. */
+    /** Crashes the host, after which it runs no tasks and sends no responses. */
     void crash() {
         down = true;
         network.detach(this);
     }
 
-    /** The process stands still. */
+    /** Pauses the process. */
     void pause() {
         paused = true;
     }
 
-    /** The process goes on. */
+    /** Resumes the process. */
     void resume() {
         paused = false;
         var tasks = List.copyOf(lateTasks);
@@ -91,12 +93,12 @@ final class SimulatedHost implements Clock, Transport {
         drain(buffer);
     }
 
-    /** Its packets and streams stand still. */
+    /** Blocks all packets and streams. */
     void block() {
         blocked = true;
     }
 
-    /** Its packets and streams go on. */
+    /** Unblocks packets and streams. */
     void unblock() {
         blocked = false;
         drain(outgoing);
@@ -236,7 +238,7 @@ final class SimulatedHost implements Clock, Transport {
         }
     }
 
-    /** Something came on a stream. */
+    /** Delivers data that arrived on a stream. */
     private void accept(Runnable task) {
         if (blocked) {
             buffer.add(task);
@@ -245,7 +247,7 @@ final class SimulatedHost implements Clock, Transport {
         }
     }
 
-    /** A call's end, which is told once. */
+    /** A callback that reports the result of a call at most once. */
     private static final class Once {
         private @Nullable Consumer<CallResult> done;
 

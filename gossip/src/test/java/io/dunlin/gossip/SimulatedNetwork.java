@@ -9,17 +9,17 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * A network between hosts that exist only in memory, on virtual time. What it does to packets is drawn from a seed, so the same seed gives the
- * same history; {@link #trace} is its hash.
+ * An in-memory network on virtual time. Its faults derive from a seed, so the same seed gives the same history, whose
+ * hash is {@link #trace}.
  */
 final class SimulatedNetwork {
-    /** Of IPv4 and UDP. */
+    /** The size of the IPv4 and UDP headers. */
     private static final int PACKET_HEADERS = 28;
-    /** Of IPv4 and TCP, with timestamps. */
+    /** The size of the IPv4 and TCP headers, with timestamps. */
     private static final int SEGMENT_HEADERS = 52;
 
     private static final int SEGMENT = 1448;
-    /** Segments without data: to connect, to acknowledge and to close. */
+    /** The number of segments without data per connection: handshake, acknowledgments and close. */
     private static final int BARE_SEGMENTS = 7;
 
     private static final long RETRANSMIT_NANOS = 200_000_000;
@@ -40,24 +40,24 @@ final class SimulatedNetwork {
     }
 
     /**
-     * What befalls packets.
+     * The latency and faults applied to packets.
      *
-     * @param minLatencyNanos one way
-     * @param maxLatencyNanos one way; what is drawn between the two lets packets overtake each other
-     * @param duplication from 0 (never) to 1 (always)
-     * @param delay how often one is delayed by up to {@code delayNanos} more
+     * @param minLatencyNanos the minimum one-way latency
+     * @param maxLatencyNanos the maximum one-way latency; the random variation reorders packets
+     * @param duplication the probability that a packet is duplicated
+     * @param delay the probability that a packet is delayed by up to {@code delayNanos} more
      */
     record Faults(long minLatencyNanos, long maxLatencyNanos, double duplication, double delay, long delayNanos) {
-        /** A network in a data centre: 100 to 500 µs. */
+        /** A data center network with a latency of 100 to 500 µs. */
         static final Faults NONE = new Faults(100_000, 500_000, 0, 0, 0);
     }
 
-    /** Hears all that is sent, packets and what goes either way on streams, also what is lost. */
+    /** Observes all packets and stream data in both directions, including traffic that is then lost. */
     interface Tap {
         void saw(SimulatedHost from, SimulatedHost to, byte[] bytes);
     }
 
-    /** How often what one host sends another is lost: 0 never, 1 always. */
+    /** Gives the probability that traffic from one host to another is lost. */
     interface Loss {
         double between(SimulatedHost from, SimulatedHost to);
     }
@@ -78,17 +78,17 @@ final class SimulatedNetwork {
         this.loss = loss;
     }
 
-    /** Loss that streams have nothing of, as at a firewall that knows one protocol alone. */
+    /** Sets loss that affects only packets, as with a firewall that admits only TCP. */
     void setPacketLoss(Loss loss) {
         this.packetLoss = loss;
     }
 
-    /** A hash of all packets so far, and of when they arrived. */
+    /** Returns a hash of all traffic so far and its arrival times. */
     long trace() {
         return trace;
     }
 
-    /** The address of the host with that number. */
+    /** Returns the address of the host with the given number. */
     static InetSocketAddress address(int number) {
         byte[] address = {10, (byte) (number >> 16), (byte) (number >> 8), (byte) number};
         try {
@@ -128,7 +128,10 @@ final class SimulatedNetwork {
         time.at(due, () -> to.packet(from.address(), packet));
     }
 
-    /** Carries all of {@code bytes}, late where segments are lost, or nothing: a timeout is the caller's. */
+    /**
+     * Delivers all of {@code bytes} or nothing. Lost segments delay the delivery. The caller is responsible for
+     * timeouts.
+     */
     void stream(SimulatedHost from, InetSocketAddress to, byte[] bytes, boolean opens, Arrival arrival) {
         SimulatedHost receiver = hosts.get(to);
         if (receiver == null) {
@@ -139,7 +142,8 @@ final class SimulatedNetwork {
         int segments = bytes.length / SEGMENT + 1 + (opens ? BARE_SEGMENTS : 0);
         from.countSent(bytes.length + segments * SEGMENT_HEADERS);
         long delay = latency() * (opens ? 3 : 1);
-        // Each segment needs its acknowledgement; one that is lost costs time, and after some the connection breaks.
+        // Every segment needs an acknowledgment. Each loss adds a retransmission delay, and too many break the
+        // connection.
         int lost = 0;
         while (isLost(from, receiver) || isLost(receiver, from)) {
             if (++lost > RETRANSMISSIONS) {
@@ -151,7 +155,7 @@ final class SimulatedNetwork {
         time.after(delay, () -> arrival.at(receiver));
     }
 
-    /** What happens at the other end of a stream. */
+    /** The action to run when stream data reaches the receiver. */
     interface Arrival {
         void at(SimulatedHost receiver);
     }

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * What is promised of the failure detector, shown on clusters that are simulated. All is drawn from seeds, so the tables are the same on each
- * machine: they are reviewed files, and a change of the protocol shows as a change in them. A table that differs is written to target/, to be
- * looked at and put in the other's place.
+ * Verifies the failure detector's guarantees on simulated clusters. The simulations are seeded, so the result tables
+ * are identical on every machine. They are golden files, in which any protocol change shows up. A table that differs is
+ * written to target/, so that it can be reviewed and replace the golden file.
  *
- * <p>The long table has clusters of 1,000 and 10,000, and takes some 20 minutes and 3 GB of heap: mvn -Plong -pl gossip -am verify
- * -Dtest=SimulationTest -Dsurefire.failIfNoSpecifiedTests=false
+ * <p>The long table covers clusters of 1,000 and 10,000 members, and needs about 20 minutes and 3 GB of heap: mvn
+ * -Plong -pl gossip -am verify -Dtest=SimulationTest -Dsurefire.failIfNoSpecifiedTests=false
  */
 class SimulationTest {
     private static final long SEED = 1;

@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members with tables on a simulated network and virtual time. Membership itself is told by an oracle, which learns late who is there, at
- * each member at another time; gossip ticks and push/pulls are memberlist's.
+ * Members with tables on a simulated network and virtual time. An oracle replaces the membership protocol, and reports
+ * changes to each member after a random delay. Gossip and push/pull follow memberlist's schedule.
  */
 final class TableCluster {
     static final int PACKET = 1400;
 
     private static final int MESSAGE_OVERHEAD = 3;
     private static final int GOSSIP_NODES = 3;
-    /** The versions of a program that has no delegate version of its own. */
+    /** The versions of an application without its own delegate version. */
     private static final Versions FOREIGN = new Versions(1, 5, 2, 0, 0, 0);
 
     private static final long START_MILLIS = 1_700_000_000_000L;
@@ -38,20 +38,20 @@ final class TableCluster {
     private final VirtualTime time = new VirtualTime();
     private final List<Node> byPort = new ArrayList<>();
 
-    /** Of packets that are lost, and that come twice. */
+    /** The probability that a packet is lost. {@link #duplicates} is the probability that it is duplicated. */
     double loss;
 
     double duplicates;
-    /** Whether members find memory for a packet. */
+    /** Whether sending a packet succeeds; if false, it runs out of memory. */
     boolean hasMemory = true;
-    /** The most that a packet is under way. */
+    /** The maximum latency of a packet. */
     Duration delay = Duration.ofMillis(2);
 
     Duration gossipInterval = Duration.ofMillis(200);
     Duration pushPullInterval = Duration.ofSeconds(30);
-    /** The most that the oracle is late. */
+    /** The maximum delay before the oracle reports a membership change. */
     Duration detection = Duration.ofMillis(500);
-    /** Of streams, in bytes a second. */
+    /** The bandwidth of streams, in bytes per second. */
     double bandwidth = 100e6;
 
     TableLimits limits = TableLimits.DEFAULT;
@@ -63,7 +63,7 @@ final class TableCluster {
 
     TableCluster(long seed) {
         random = new SplittableRandom(seed);
-        time.pass(1); // the known histories of seeds begin at 1, not at 0
+        time.pass(1); // the recorded seeds assume that time starts at 1, not 0
     }
 
     long now() {
@@ -74,14 +74,14 @@ final class TableCluster {
         return START_MILLIS + now() / 1_000_000;
     }
 
-    /** Starts one, of which the others learn, and the other way round. */
+    /** Starts a member and introduces it to the others. */
     Node start(String name) {
         Node node = startUnseen(name);
         presenceChanged();
         return node;
     }
 
-    /** Starts many that learn of each other. */
+    /** Starts several members and introduces them to each other. */
     void startAll(List<String> names) {
         names.forEach(this::startUnseen);
         presenceChanged();
@@ -91,14 +91,14 @@ final class TableCluster {
         return start(new Node(name, byPort.size() + 1, wallMillis(), false));
     }
 
-    /** Starts one whose clock is wrong. */
+    /** Starts a member whose wall clock is offset. */
     Node start(String name, Duration clockAhead) {
         Node node = start(new Node(name, byPort.size() + 1, wallMillis() + clockAhead.toMillis(), false));
         presenceChanged();
         return node;
     }
 
-    /** Starts one that knows nothing of tables, relays nothing and says something else in push/pull. */
+    /** Starts a member that has no tables, relays nothing, and sends unrelated push/pull state. */
     Node startForeign(String name) {
         Node node = start(new Node(name, byPort.size() + 1, wallMillis(), true));
         presenceChanged();
@@ -113,7 +113,7 @@ final class TableCluster {
         return node;
     }
 
-    /** The process ends without a word. */
+    /** Stops a member without notifying the others. */
     void crash(String name) {
         node(name).up = false;
         presenceChanged();
@@ -134,7 +134,7 @@ final class TableCluster {
         return node;
     }
 
-    /** From now on members reach only those of their own part, and {@code parts} says which that is. */
+    /** Partitions the network. {@code parts} maps each member to its partition. */
     void partition(Map<String, Integer> parts) {
         nodes.values().forEach(node -> node.part = parts.getOrDefault(node.name, 0));
         presenceChanged();
@@ -194,7 +194,7 @@ final class TableCluster {
         });
     }
 
-    /** A member. A restarted one is another node of the same name. */
+    /** A simulated member. A restart creates a new node with the same name. */
     final class Node implements Layer.Membership, Clock {
         final String name;
         final Tables tables;
@@ -268,7 +268,7 @@ final class TableCluster {
             }
         }
 
-        /** The oracle tells of another. */
+        /** Reports the oracle's view of another member to this one. */
         private void look(Node seen) {
             if (!up || nodes.get(seen.name) != seen) {
                 return;
@@ -378,7 +378,7 @@ final class TableCluster {
             schedule(0, task);
         }
 
-        /** As {@link GuardedClock} does. */
+        /** Runs a task and tolerates injected memory exhaustion, as {@link GuardedClock} does. */
         private void run(Runnable task) {
             try {
                 task.run();
@@ -399,7 +399,7 @@ final class TableCluster {
         }
     }
 
-    /** What another program makes of membership. */
+    /** The layer of an unrelated memberlist application. */
     private static final class Foreign implements Layer {
         @Override
         public void start(Membership membership) {}

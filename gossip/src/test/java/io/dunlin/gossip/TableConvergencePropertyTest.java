@@ -21,8 +21,8 @@ import net.jqwik.api.constraints.IntRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whatever happens to messages and members, all see the owners' rows in the end, and what watchers were told adds up to what is to be seen.
- * The model is one map for each owner.
+ * Under arbitrary network and member faults, all members eventually see the owners' rows, and the changes reported to
+ * watchers add up to the visible rows. The model is one map per owner.
  */
 class TableConvergencePropertyTest {
     private static final List<String> TABLES = List.of("endpoint", "node");
@@ -40,7 +40,7 @@ class TableConvergencePropertyTest {
         cluster.loss = random.nextInt(4) * 0.1;
         cluster.duplicates = 0.1;
         if (random.nextBoolean()) {
-            // Hardly any removal is remembered.
+            // Keep very few tombstones.
             cluster.limits =
                     new TableLimits(1000, 6000, 1 << 20, random.nextInt(4), Duration.ofSeconds(3), Duration.ofHours(1));
         }
@@ -83,7 +83,7 @@ class TableConvergencePropertyTest {
             }
             case 1, 2 -> cluster.heal();
             case 3 -> {
-                cluster.run(Duration.ofNanos(1)); // what was just asked for is still done
+                cluster.run(Duration.ofNanos(1)); // let pending writes complete first
                 if (node.up) {
                     cluster.crash(name);
                 } else {
@@ -133,9 +133,9 @@ class TableConvergencePropertyTest {
         }
     }
 
-    /** What was told adds up to what is to be seen, at any moment. */
+    /** Checks that the changes reported so far add up to the visible rows. */
     private void check(TableCluster cluster) {
-        cluster.run(Duration.ofNanos(1)); // what was asked for is done
+        cluster.run(Duration.ofNanos(1)); // let pending writes complete
         results.forEach(CompletableFuture::join);
         results.clear();
         for (Log log : logs) {
@@ -157,7 +157,7 @@ class TableConvergencePropertyTest {
         return rows;
     }
 
-    /** What a watcher was told, applied to nothing; it notices what does not fit. */
+    /** Replays a watcher's changes onto an empty map, and fails on any inconsistent change. */
     private static final class Log {
         final TableCluster.Node node;
         final Table table;

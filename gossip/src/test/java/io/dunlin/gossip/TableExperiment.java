@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Tables on the membership that is simulated with them: what rows cost, and how long they take. */
+/** Measures the traffic and propagation time of tables on top of the simulated membership protocol. */
 final class TableExperiment {
     static final String HEADER = """
             | members | what | loss | median, s | p99, s | max, s | traffic |
@@ -48,14 +48,14 @@ final class TableExperiment {
         List<InetSocketAddress> seeds =
                 IntStream.range(0, SEEDS).mapToObj(SimulatedNetwork::address).toList();
         cluster.nodes().forEach(node -> node.protocol.join(seeds, result -> {}));
-        // startFormed put the members where they are seen, but told no layer.
+        // startFormed fills the member tables without notifying the layers.
         for (Node node : cluster.nodes()) {
             node.protocol.members().forEach(layer(node)::joined);
         }
         cluster.pass(Duration.ofSeconds(30));
     }
 
-    /** Single changes by random members: how long until each other member has each. */
+    /** Measures how long single changes by random members take to reach every other member. */
     Line update(int changes) {
         var began = new HashMap<String, Long>();
         var times = new ArrayList<Long>();
@@ -84,7 +84,7 @@ final class TableExperiment {
                 String.format(Locale.ROOT, "%,.0f B/s a member, all in all", rate));
     }
 
-    /** Two halves for five minutes, in which each member rewrites all its rows. */
+    /** Measures recovery from a five-minute partition into halves, during which every member rewrites all its rows. */
     Line heal(int rowsEach) {
         write(rowsEach);
         cluster.pass(Duration.ofSeconds(60));
@@ -123,7 +123,7 @@ final class TableExperiment {
                 traffic);
     }
 
-    /** What tables cost when nothing changes. */
+    /** Measures the traffic of tables that do not change. */
     Line quiet(int rowsEach) {
         write(rowsEach);
         cluster.pass(Duration.ofSeconds(60));
@@ -137,7 +137,7 @@ final class TableExperiment {
                         Locale.ROOT, "%,.0f B/s a member, all in all", (cluster.sent() - sent) / 300.0 / members));
     }
 
-    /** One member writes many rows at once: how long until each other has all. */
+    /** Measures how long a burst of writes by one member takes to reach all others. */
     Line burst(int rows) {
         var last = new HashMap<String, Long>();
         long began = cluster.now();
@@ -156,7 +156,7 @@ final class TableExperiment {
                 String.format(Locale.ROOT, "%,.0f kB a member", (cluster.sent() - sent) / 1e3 / members));
     }
 
-    /** A member that starts where one other owns many rows. */
+    /** Measures the initial synchronization of a new member with an owner of many rows. */
     Line fresh(int rows) {
         for (int i = 0; i < rows; i++) {
             put(cluster.node(0), "key-" + i, value());
@@ -241,7 +241,7 @@ final class TableExperiment {
         }
     }
 
-    /** A line of the table. */
+    /** A line of the result table. */
     record Line(TableExperiment of, String what, List<Long> nanos, String traffic) {
         double p99() {
             return at(0.99);
@@ -266,7 +266,7 @@ final class TableExperiment {
         }
     }
 
-    /** Tables that come to be when membership starts. */
+    /** A layer that creates its tables when membership starts. */
     private static final class Carried implements Layer {
         private final SplittableRandom random;
         private @Nullable Tables made;

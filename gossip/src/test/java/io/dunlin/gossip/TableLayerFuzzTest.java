@@ -8,8 +8,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /**
- * Any messages to a member with tables, in between which time passes: none stops it, what it keeps stays within its limits, and its own rows
- * stay what they are. The input is messages, each after two bytes with its length, whose upper bits say what happens next.
+ * Fuzzes a member with tables, using arbitrary messages with time passing in between. The member must keep running,
+ * stay within its limits, and preserve its own rows. The input is a sequence of messages, each preceded by a two-byte
+ * length whose upper bits select the next action.
  */
 class TableLayerFuzzTest {
     private static final int LENGTH = 0x0fff;

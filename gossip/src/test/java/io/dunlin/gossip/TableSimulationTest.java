@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * What is promised of tables, shown on clusters that are simulated, membership and all. As in {@link SimulationTest}, the short table is a
- * reviewed file.
+ * Verifies the guarantees of tables on simulated clusters that run the real membership protocol. As in
+ * {@link SimulationTest}, the short result table is a golden file.
  *
- * <p>The long table has clusters of 1,000, and takes some 20 minutes and 8 GB of heap: mvn -Plong -pl gossip -am verify
- * -Dtest=TableSimulationTest -Dsurefire.failIfNoSpecifiedTests=false
+ * <p>The long table covers clusters of 1,000 members, and needs about 20 minutes and 8 GB of heap: mvn -Plong -pl
+ * gossip -am verify -Dtest=TableSimulationTest -Dsurefire.failIfNoSpecifiedTests=false
  */
 class TableSimulationTest {
     private static final long SEED = 1;

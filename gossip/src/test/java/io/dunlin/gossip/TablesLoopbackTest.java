@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Tables on the loopback, through Netty. */
+/** Tests tables over loopback with the Netty transport. */
 class TablesLoopbackTest {
     private static final int ROWS = 100_000;
 
@@ -40,7 +40,7 @@ class TablesLoopbackTest {
                 });
                 Duration time = Duration.ofNanos(all.get(60, TimeUnit.SECONDS) - began);
 
-                // What they worked, as how long it took depends on who else works here.
+                // Measure CPU time, because elapsed time depends on the load of the machine.
                 Duration worked = cpuTime("dunlin-gossip-owner").plus(cpuTime("dunlin-gossip-fresh"));
                 System.out.println("100,000 rows of 200 bytes on the loopback: " + time.toMillis()
                         + " ms, of which both worked " + worked.toMillis());

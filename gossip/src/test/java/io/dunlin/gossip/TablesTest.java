@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What members with tables do for each other when something goes wrong. */
+/** Tests how table replication recovers from faults. */
 class TablesTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -262,7 +262,7 @@ class TablesTest {
             layer.message(TableCodec.encode(new Update(range)));
         }
         put("n0", "k", "v");
-        cluster.run(Duration.ofMillis(5)); // it is collected
+        cluster.run(Duration.ofMillis(5)); // wait for the coalescing window
         var told = new ArrayList<byte[]>();
         layer.gossip("n1", 3, TableCluster.PACKET, told::add);
         assertThat(told)
@@ -326,7 +326,7 @@ class TablesTest {
         int size = digests.stream().mapToInt(TableCodec::digestSize).sum();
         assertThat(size).isLessThan(400_000);
         assertThat(node.layer.localState(true, List.of(node.member("n1")))).hasSizeBetween(512, 600);
-        // more than one message takes: refused, not cut
+        // too large for one message: rejected rather than truncated
         node.layer.message(TableCodec.encode(new Digests("n1", -1, digests)));
         assertThat(node.tables.stats().malformed()).isEqualTo(1);
     }

@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** Something happens to much of a cluster at once, and ends. How long until all who are up agree who is up, and what does it cost? */
+/**
+ * Applies a temporary disruption to a large part of a cluster, and measures the time and traffic until all running
+ * members agree on the membership again.
+ */
 final class TurmoilExperiment {
     static final String HEADER = """
             | members | what | loss | all agree after, s | false positives meanwhile | kB per member |
@@ -27,7 +30,7 @@ final class TurmoilExperiment {
     private long wronged;
     private double kilobytes;
 
-    /** What happens. */
+    /** The kind of disruption. */
     enum Kind {
         PARTITION("halves apart for 5 minutes, healed"),
         SHORT_PARTITION("halves apart for 45 s, healed"),
@@ -88,7 +91,7 @@ final class TurmoilExperiment {
         }
     }
 
-    /** Those with numbers below {@code border} and the others do not hear each other for a while. */
+    /** Partitions the members below {@code border} from the others for a while. */
     private void apart(SimulatedCluster cluster, int border, Duration duration) {
         cluster.network().setLoss((from, to) -> from.number() < border == to.number() < border ? loss : 1);
         cluster.pass(duration);
@@ -103,7 +106,7 @@ final class TurmoilExperiment {
 
     private void churn(SimulatedCluster cluster, SplittableRandom random) {
         for (int second = 0; second < 300; second++) {
-            // Seeds stay, as those do that are known by name.
+            // Seeds keep running, as well-known hosts would.
             Node node = cluster.node(random.nextInt(SEEDS, members));
             if (!node.isUp()) {
                 cluster.start(node.number).protocol.join(seeds(), result -> {});

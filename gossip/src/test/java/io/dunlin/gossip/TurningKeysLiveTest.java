@@ -17,13 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Two members of ours whose keys turn, and one that knows the ring's key alone, because it is made of the real memberlist, on loopback:
- *
+ * Tests two Dunlin members with rotating keys and one real memberlist member that has only the key ring, on loopback:
  * <pre>
- *   a ── keys that turn ── b       a, b ── the ring's key ── go, or serf
+ *   a ── rotating keys ── b       a, b ── the ring's key ── go, or serf
  * </pre>
- *
- * Skipped where memberlist cannot be built, or serf is not installed.
+ * Skipped if the Go agent cannot be built, or Serf is not installed.
  */
 @Timeout(120)
 class TurningKeysLiveTest {
@@ -82,7 +80,7 @@ class TurningKeysLiveTest {
         }
         assertThat(go.all("leave")).isEmpty();
         assertThat(go.all("refused")).isEmpty();
-        // and one that comes in the end
+        // a member that joins after all rotations
         GoMember late = started(GoMember.start("late", "-keys", base64(RING_KEY), "-join", a.address()));
         b.await("joined late");
         late.awaitJoin("b");

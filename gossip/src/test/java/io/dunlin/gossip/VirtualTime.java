@@ -3,11 +3,12 @@ package io.dunlin.gossip;
 import java.util.Arrays;
 
 /**
- * Time that passes only when nothing is left to do at present: tasks run in the order in which they are due, those due at once in the order
- * in which they came. A heap with four children per node, in arrays; a day of a small cluster passes in seconds.
+ * A discrete-event scheduler in which time advances only when no task is due. Tasks run in order of due time, and in
+ * submission order for equal times. The queue is an array-based 4-ary heap, so a day of a small cluster is simulated in
+ * seconds.
  *
- * <p>Other modules use the class of this name in testkit. With testkit, which needs vxlan-core, a parallel build would begin these long tests
- * only when the tests of both are done.
+ * <p>Other modules use the class of the same name in testkit. This copy exists because testkit depends on vxlan-core,
+ * so a parallel build would start these long tests only after the tests of both modules.
  */
 final class VirtualTime {
     private static final int CHILDREN = 4;
@@ -23,7 +24,7 @@ final class VirtualTime {
         return now;
     }
 
-    /** Runs {@code task} at {@code due}, or at once if that is past. */
+    /** Runs {@code task} at {@code due}, or as soon as possible if that time has passed. */
     void at(long due, Runnable task) {
         if (size == dues.length) {
             dues = Arrays.copyOf(dues, size * 2);
@@ -35,7 +36,7 @@ final class VirtualTime {
         int hole = size++;
         while (hole > 0) {
             int parent = (hole - 1) / CHILDREN;
-            // what is due with the parent came later, as its number is the greatest
+            // on a tie the new task sorts last, because it has the highest sequence number
             if (dues[parent] <= when) {
                 break;
             }
@@ -52,7 +53,7 @@ final class VirtualTime {
         at(now + delay, task);
     }
 
-    /** Lets {@code nanos} pass. */
+    /** Advances time by {@code nanos}, running the tasks that become due. */
     void pass(long nanos) {
         long end = now + nanos;
         while (size > 0 && dues[0] <= end) {
@@ -104,6 +105,6 @@ final class VirtualTime {
         tasks[to] = tasks[from];
     }
 
-    /** In the place of a task that ran, so that it can be collected. */
+    /** A placeholder for a task that has run, so that the task can be garbage collected. */
     private static void nothing() {}
 }

@@ -10,14 +10,17 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** A tree of cells against a sorted set of them. */
+/** Compares a cell tree with a sorted set. */
 class CellTreePropertyTest {
     @Test
     void thereIsNoFreeCellBeyondTheLast() {
         assertThat(new CellTree(18).nextFree(1 << 18, CellTree.MAX_CELL)).isEqualTo(CellTree.NONE);
     }
 
-    /** Cells that a try works on. They lie at the beginning, at the end, or across a border of parts of some level. */
+    /**
+     * The number of cells that one run uses. They lie at the start, at the end, or across a part boundary of some
+     * level.
+     */
     private static final int WINDOW = 9_000;
 
     private static final int STEPS = 40;
@@ -36,7 +39,7 @@ class CellTreePropertyTest {
                 case 2 -> Math.min(WINDOW - 1, first | (1 << random.nextInt(14)) - 1);
                 default -> first + random.nextInt(WINDOW - first);
             };
-            // one range, or many single cells, so that a node has mixed parts by the dozen
+            // either one range or many single cells, so that a node has dozens of mixed parts
             int stride = random.nextInt(3) == 0 ? random.nextInt(33, 130) : 0;
             boolean isTaken = random.nextInt(5) < 3;
             if (stride == 0) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Skipping rotates the order in which a pool grants its free values, and loses none of them. */
+/** Skipping rotates the order in which a pool allocates its free values, and loses none of them. */
 class CursorSkipTest {
     private static final RequestSubnet NEXT = new RequestSubnet(Requester.ANONYMOUS, Family.IPV4, 0);
 

@@ -7,18 +7,24 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What threads asked, when each call began and ended, and what it returned. Linearizable, if the calls can be put into an order that
- * contradicts no thread's clock, and in which a single thread would have got the same answers (Wing and Gong's search).
+ * A history of concurrent calls with their start times, end times and results. It is linearizable if some sequential
+ * order of the calls respects their real-time order and gives the same results (Wing and Gong's algorithm).
  */
 final class History {
-    /** Begin and end are places in one order of all begins and ends. */
+    /**
+     * A completed call. {@code begin} and {@code end} are positions in the total order of all invocations and returns.
+     */
     record Call(long begin, long end, Command<?> command, Result<?> result) {}
 
     private final byte[] initial;
     private final List<Call> calls;
     private final Set<String> hopeless = new HashSet<>();
 
-    /** @param initial the state before the first call */
+    /**
+     * Creates a history.
+     *
+     * @param initial the serialized state before the first call
+     */
     History(byte[] initial, List<Call> calls) {
         this.initial = initial;
         this.calls = List.copyOf(calls);

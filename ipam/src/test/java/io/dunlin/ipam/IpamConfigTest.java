@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What Docker takes silently, or with a word that helps nobody, and is refused here. */
+/**
+ * Tests configurations that Docker accepts silently or rejects with an unhelpful message, and that are rejected here
+ * with a reason.
+ */
 class IpamConfigTest {
     private static String refusal(IpamConfig config) {
         return IpamState.of(config, UsageListener.NONE) instanceof Refused<IpamState>(Refusal why)

@@ -27,7 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What users are told that they get. */
+/** Tests the documented allocation behavior with concrete examples. */
 class IpamExamplesTest {
     private static final Requester ANY = Requester.ANONYMOUS;
     private static final Requester A = new Requester("a");
@@ -329,7 +329,7 @@ class IpamExamplesTest {
             subnets.add(next(state));
         }
         assertThat(warnings).containsExactly("80: 10.0.0.0/18 cut into /24 52", "95: 10.0.0.0/18 cut into /24 61");
-        // 60 of 64 is below 95 %, and not well below
+        // 60 of 64 is below 95 %, but within the hysteresis
         release(state, subnets, 4);
         take(state, subnets, 4);
         assertThat(warnings).hasSize(2);

@@ -6,19 +6,20 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What full pools may take of the heap. Times are measured by benchmarks. */
+/** Tests the heap usage of full pools. The benchmarks measure speed. */
 class IpamScaleTest {
-    /** With -Plong all of 10.0.0.0/8, 16,777,213 addresses; else a sixteenth. */
+    /** The subnet to fill: all of 10.0.0.0/8 (16,777,213 addresses) with -Plong, and otherwise one sixteenth of it. */
     private static final Subnet NET = Subnet.parse(Boolean.getBoolean("dunlin.long") ? "10.0.0.0/8" : "10.0.0.0/12");
 
     private static final int ADDRESSES = (1 << NET.hostBits()) - 3;
     private static final int SUBNETS = 1 << 16;
-    /** What the heap may differ by for other reasons. */
+    /** The tolerance for unrelated changes in heap usage, in bytes. */
     private static final long NOISE = 100_000;
 
     /**
-     * Bytes of the heap: the least after a few collections. Of four the serial collector moves all together in one alone
-     * (MarkSweepAlwaysCompactCount), and right after any of them some thread may be given two megabytes to allocate from.
+     * Returns the used heap in bytes, as the minimum over several collections. The serial collector fully compacts only
+     * on every fourth one (MarkSweepAlwaysCompactCount), and right after any collection a thread may take a
+     * two-megabyte allocation buffer.
      */
     static long used() {
         long least = Long.MAX_VALUE;

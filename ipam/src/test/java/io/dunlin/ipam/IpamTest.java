@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Many threads at one façade. */
+/** Tests concurrent use of the thread-safe allocator. */
 class IpamTest {
     private static final int THREADS = 3;
     private static final int CALLS = 5;
@@ -38,7 +38,7 @@ class IpamTest {
         POOL.close();
     }
 
-    /** One call, as a command and as what the façade is asked. */
+    /** One operation, both as a command and as the equivalent call on the allocator. */
     private record Question(Command<?> command, Callable<Result<?>> call) {}
 
     @Test

@@ -13,7 +13,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Each answer of a pool against that of a slow one, through half a million random requests; with -Plong ten million. */
+/** Compares every result of a pool with a slow model, over half a million random requests (ten million with -Plong). */
 class NumberPoolPropertyTest {
     private static final int STEPS = 2_500;
     private static final int BITS = 14;
@@ -54,12 +54,12 @@ class NumberPoolPropertyTest {
         var values = new ValuePool<>(pool, new Numbers());
         long now = 0;
         for (int step = 0; step < STEPS; step++) {
-            // the clock goes back now and then
+            // the clock occasionally goes backward
             now += random.nextInt(-2, 5);
             Requester requester =
                     random.nextInt(4) == 0 ? Requester.ANONYMOUS : new Requester("r" + random.nextInt(1, 120));
             long number = random.nextLong(0, ranges.getLast().last() + 20);
-            // phases that fill, and phases that empty
+            // alternate between filling and draining the pool
             boolean fills = step / 400 % 2 == 0;
             int choice = random.nextInt(10);
             if (choice < (fills ? 7 : 2)) {
@@ -165,7 +165,7 @@ class NumberPoolPropertyTest {
         assertThat(pool.release(1, a, 2000)).isEqualTo(new Outcome(Kind.RELEASED, 1));
         assertThat(pool.request(b, 2099).kind()).isEqualTo(Kind.EXHAUSTED);
         assertThat(pool.claim(1, b, 2099).kind()).isEqualTo(Kind.IN_QUARANTINE);
-        // the clock went back: the time that was told counts
+        // the clock went backward, so the latest earlier timestamp applies
         assertThat(pool.request(b, 1000).kind()).isEqualTo(Kind.EXHAUSTED);
         assertThat(pool.request(b, 2100)).isEqualTo(new Outcome(Kind.GRANTED, 1));
     }

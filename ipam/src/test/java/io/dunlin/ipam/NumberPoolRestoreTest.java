@@ -7,12 +7,12 @@ import io.dunlin.ipam.Quarantine.Rest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a pool takes of a state that was stored, and what it finds wrong with it. */
+/** Tests which stored states a pool accepts and which it rejects. */
 class NumberPoolRestoreTest {
     private static final Requester A = new Requester("a");
     private static final Requester NOBODY = Requester.ANONYMOUS;
 
-    /** Numbers 1 to 100, of which 1 is kept free; 1 to 20 were read as taken, at time 1000. */
+    /** Returns a pool of the numbers 1 to 100, restored at time 1000, in which 1 is reserved and 1 to 20 are taken. */
     private static NumberPool read() {
         NumberPool pool = pool(taken(1, 1), 50);
         pool.quarantine().restoreTime(1_000);
@@ -72,7 +72,7 @@ class NumberPoolRestoreTest {
         assertThatThrownBy(() -> pool.restore(new Rest(3, 3, 1_009, NOBODY))).hasMessageContaining("out of order");
         assertThatThrownBy(() -> pool.restore(new Rest(3, 3, 1_010, A))).hasMessageContaining("out of order");
         pool.restore(new Rest(3, 4, 1_010, NOBODY));
-        pool.restore(new Rest(5, 5, 1_010, NOBODY)); // was released apart
+        pool.restore(new Rest(5, 5, 1_010, NOBODY)); // released separately, so not merged
         pool.restore(new Rest(7, 7, 1_010, NOBODY));
     }
 
@@ -99,7 +99,7 @@ class NumberPoolRestoreTest {
         assertThat(pool.isGrantedToNobody(4, 21)).isFalse();
     }
 
-    /** What joins what, in the queue of quarantines, must not depend on what was taken back in between. */
+    /** The merging of quarantine entries must not depend on entries that were reclaimed in between. */
     @Test
     void neighboursThatWaitTogetherDoSoAfterOneBetweenThemWasTakenBack() {
         var pool = pool(new CellTree(7), 50);

@@ -14,7 +14,7 @@ import io.dunlin.ipam.Refusal.Taken;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What people read: one line that names what was asked for, and what stands against it. */
+/** Tests that each refusal message is one line that names the request and the obstacle. */
 class RefusalTest {
     private static final Subnet NET = Subnet.parse("10.0.0.0/24");
     private static final Requester WEB = new Requester("web");

@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The index against a hash map. */
+/** Compares the index with a hash map. */
 class RequesterIndexPropertyTest {
     @Property
     void equalsAHashMap(@ForAll long seed) throws IOException {
@@ -74,7 +74,7 @@ class RequesterIndexPropertyTest {
         return bytes.toByteArray();
     }
 
-    /** Of two words, of which the second makes up for the first. */
+    /** Returns a two-word name whose second word cancels the first in the hash, so that all such names collide. */
     static byte[] nameOfOneHash(long first) {
         long second = RequesterIndex.mix(2 * Long.BYTES, first) ^ 0x0123_4567_89ab_cdefL;
         return ByteBuffer.allocate(2 * Long.BYTES)
@@ -83,7 +83,7 @@ class RequesterIndexPropertyTest {
                 .array();
     }
 
-    /** As many as fit their bucket, and many more, between others. */
+    /** Mixes ordinary names with far more colliding names than a bucket holds. */
     @Property(tries = 20)
     void equalsAHashMapWhenNamesHaveOneHash(@ForAll long seed) throws IOException {
         var random = new SplittableRandom(seed);
@@ -108,7 +108,7 @@ class RequesterIndexPropertyTest {
         assertThat(written(index)).isEqualTo(written(model));
     }
 
-    /** In less than a second; each looked through all others before, which took minutes. */
+    /** This takes less than a second. A linear scan of the colliding names would take minutes. */
     @Test
     @Timeout(30)
     void aHundredThousandNamesOfOneHashAreFoundAtOnce() {
@@ -148,7 +148,7 @@ class RequesterIndexPropertyTest {
         assertThat(index.size()).isEqualTo(model.size());
     }
 
-    /** Without the words of a library, 400,000 times. */
+    /** A minimal assertion, because it runs 400,000 times. */
     private static void assertEquals(long expected, long actual) {
         if (expected != actual) {
             throw new AssertionError(expected + " expected, and it is " + actual);

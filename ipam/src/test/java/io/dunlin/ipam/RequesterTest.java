@@ -33,6 +33,7 @@ class RequesterTest {
 
     @Test
     void bytesThatAreNoTextAreNoName() {
-        assertThatThrownBy(() -> Requester.ofUtf8(new byte[] {(byte) 0xff})).hasMessage("requester name is not valid UTF-8");
+        assertThatThrownBy(() -> Requester.ofUtf8(new byte[] {(byte) 0xff}))
+                .hasMessage("requester name is not valid UTF-8");
     }
 }

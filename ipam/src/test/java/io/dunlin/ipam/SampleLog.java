@@ -12,7 +12,10 @@ import io.dunlin.ipam.Command.RequestSubnet;
 import io.dunlin.ipam.Command.RequestSubnetPair;
 import java.util.List;
 
-/** A log in which each kind of command succeeds, and the state after it has something in each of its parts. Golden files depend on it. */
+/**
+ * A command log in which every kind of command succeeds and every part of the resulting state is populated. Golden
+ * files depend on it.
+ */
 final class SampleLog {
     static final IpamConfig CONFIG = IpamConfig.of()
             .pool("10.20.0.0/16", 26)
@@ -55,7 +58,7 @@ final class SampleLog {
 
     private SampleLog() {}
 
-    /** The state after all of it. */
+    /** Returns the state after all commands have been applied. */
     static IpamState applied() {
         IpamState state = IpamState.of(CONFIG, UsageListener.NONE).orElseThrow();
         COMMANDS.forEach(command -> {

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SegmentTest {
-    /** From 100 numbers to as many as a /64 has. */
+    /** Covers segment sizes from 100 numbers up to the size of a /64. */
     @ParameterizedTest
     @ValueSource(longs = {100, 1L << 56, (1L << 56) - 1, 1L << 60, Long.MAX_VALUE, -129})
     void warnsAt80And95Percent(long size) {

@@ -15,7 +15,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Who holds which subnet, by lists of subnets and loops over them alone. Refusals are told by their class: the texts are tested elsewhere. */
+/**
+ * A slow reference model of subnet allocation that uses only lists and loops. Refusals are compared by class; their
+ * messages are tested elsewhere.
+ */
 final class SlowIpam {
     private final IpamConfig config;
     private final Map<Subnet, Requester> granted = new TreeMap<>();

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link NumberPool} does, with sets and loops over them alone. */
+/** A slow reference model of {@link NumberPool} that uses only sets and loops. */
 final class SlowNumberPool {
     record Range(long first, long last) {}
 
@@ -138,7 +138,7 @@ final class SlowNumberPool {
         return granted;
     }
 
-    /** As {@link Usage}, of all segments. */
+    /** Returns the {@link Usage} of every segment. */
     List<Usage> usage() {
         return segments.stream().map(this::usage).toList();
     }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
-/** Any bytes as a state, once as they are and once with the sum that they should have: refused, or a state that is written the same again. */
+/**
+ * Fuzzes the state decoder with each input as is and with a corrected checksum. The input must be rejected, or
+ * re-encode to the same bytes.
+ */
 class StateFormatFuzzTest {
     private static final int MAGIC_VERSION_AND_SUM = 13;
 

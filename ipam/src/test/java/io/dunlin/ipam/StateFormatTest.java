@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** States as bytes. {@code state-1.bin} was written once, by version 1 of the format, and stays as it is. */
+/** Tests the serialized state. {@code state-1.bin} is a golden file of format version 1, and must not change. */
 class StateFormatTest {
     private static byte[] golden(String name) throws IOException {
         try (InputStream in = StateFormatTest.class.getResourceAsStream(name)) {
@@ -70,7 +70,7 @@ class StateFormatTest {
         }
     }
 
-    /** Each bit of the state, turned over, is refused or gives another state, that is written as it was read. */
+    /** Flipping any single bit must either be rejected, or yield a state that re-encodes to the same bytes. */
     @Test
     void refusesOrReadsExactlyWhatHasOneOtherBit() {
         byte[] whole = SampleLog.applied().toBytes();
@@ -99,7 +99,7 @@ class StateFormatTest {
         state.apply(new Command.RequestSubnet(Requester.ANONYMOUS, Family.IPV4, 0))
                 .orElseThrow();
         for (int i = 2; i < 8_000; i++) {
-            // the further on, the more of them
+            // the density of claimed addresses grows with the host number
             if (random.nextInt(8_000) < i) {
                 Address address = Address.ofIpv4(0x0a00_0000 + i);
                 state.apply(new Command.ClaimAddress(Requester.ANONYMOUS, net, address, 0))
@@ -122,7 +122,8 @@ class StateFormatTest {
                 .hasMessage("not an IPAM state: the magic number is missing");
         byte[] later = golden("state-1.bin");
         later[8] = 2;
-        assertThatThrownBy(() -> IpamState.read(later, UsageListener.NONE)).hasMessage("unsupported format version 2: expected 1");
+        assertThatThrownBy(() -> IpamState.read(later, UsageListener.NONE))
+                .hasMessage("unsupported format version 2: expected 1");
         byte[] torn = golden("state-1.bin");
         torn[40]++;
         assertThatThrownBy(() -> IpamState.read(torn, UsageListener.NONE))

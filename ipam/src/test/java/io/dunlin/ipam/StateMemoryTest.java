@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a state takes of the heap that somebody made to take as much as it can: so many times its bytes, and no more. */
+/** Tests that even a state crafted to maximize heap usage takes at most a fixed multiple of its serialized size. */
 class StateMemoryTest {
     private static final int MOST_PER_BYTE = 10;
     private static final int COUNT = 16_384;
     private static final Requester NOBODY = Requester.ANONYMOUS;
 
-    /** What fills a state with {@link #COUNT} things, each as small as can be. */
+    /** Returns functions that fill a state with {@link #COUNT} entries of minimal size. */
     static Stream<Named<Consumer<IpamState>>> shapes() {
         var name = new Requester("a");
         return Stream.of(
@@ -62,7 +62,7 @@ class StateMemoryTest {
         done(state, new Command.ClaimSubnet(requester, AddressPlan.of(subnet), 0));
     }
 
-    /** A short name of its own. */
+    /** Returns a requester with a short name that is unique to the subnet. */
     private static Requester named(Subnet subnet) {
         return new Requester(Long.toString(subnet.base().low() & 0xffff, Character.MAX_RADIX));
     }
@@ -103,7 +103,7 @@ class StateMemoryTest {
         return state.toBytes();
     }
 
-    /** Opened in a second; before each was counted alone it took minutes. */
+    /** This takes about a second. Counting each exclusion separately would take minutes. */
     @Test
     @Timeout(60)
     void asManyExclusionsAsThereMayBeAreOpenedInTimeThatGrowsWithTheirNumber() {

@@ -13,7 +13,7 @@ import io.dunlin.ipam.Result.Refused;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Subnets that are none of the pools' own, and exclusions, where random ones seldom come. */
+/** Tests edge cases of exclusions and of subnets outside the pools, which random tests rarely reach. */
 class SubnetPoolsTest {
     private static final IpamConfig CONFIG = IpamConfig.of().pool("10.0.0.0/16", 24);
     private static final Subnet OTHER = Subnet.parse("10.0.4.0/23");
@@ -62,7 +62,7 @@ class SubnetPoolsTest {
         assertThat(ipv6.request(A, 0).orElseThrow()).hasToString("fd00::/64");
     }
 
-    /** In a second; without an order of requesters, a map would look through all of them each time. */
+    /** This takes about a second. If requesters were not comparable, every map lookup would scan all of them. */
     @Test
     @Timeout(30)
     void requestersWhoseNamesHaveOneHashAreToldApartAtOnce() {
@@ -110,7 +110,8 @@ class SubnetPoolsTest {
                 .hasMessage("pool subnets are free although 10.0.0.0/25 overlaps them");
         pools.restore(OTHER, B);
         assertCannotBe(pools, "10.0.4.0/25", Requester.ANONYMOUS);
-        assertThatThrownBy(() -> pools.restore(Subnet.parse("10.9.0.0/16"), B)).hasMessage("b holds more than one subnet");
+        assertThatThrownBy(() -> pools.restore(Subnet.parse("10.9.0.0/16"), B))
+                .hasMessage("b holds more than one subnet");
         pools.restore(Subnet.parse("172.16.0.0/16"), Requester.ANONYMOUS);
         pools.restore(Subnet.parse("172.17.0.0/16"), Requester.ANONYMOUS);
         assertThat(pools.others()).hasSize(3);

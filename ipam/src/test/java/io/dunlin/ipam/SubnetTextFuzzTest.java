@@ -7,7 +7,7 @@ import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
 import java.nio.charset.StandardCharsets;
 
-/** Any text as an address or a subnet: read in full, or refused in one line. */
+/** Fuzzes the address and subnet parsers. Any text must be parsed completely, or rejected with a one-line message. */
 class SubnetTextFuzzTest {
     @FuzzTest
     void readsOrRefusesAnyText(byte[] data) {
@@ -29,7 +29,12 @@ class SubnetTextFuzzTest {
             }
             case Refused<Subnet>(Refusal why) ->
                 assertOneLine(
-                        why, "not a subnet: \"", "not an IP address: \"", "out of range", "did you mean", "ends inside");
+                        why,
+                        "not a subnet: \"",
+                        "not an IP address: \"",
+                        "out of range",
+                        "did you mean",
+                        "ends inside");
         }
     }
 

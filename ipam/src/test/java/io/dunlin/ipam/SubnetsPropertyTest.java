@@ -11,7 +11,10 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Subnets of pools, and subnets of any length inside and outside of them, against lists and loops; and the log of it all, replayed. */
+/**
+ * Compares the allocation of pool subnets, and of subnets of any size inside and outside the pools, with a slow model.
+ * Then replays the command log.
+ */
 class SubnetsPropertyTest {
     private static final int STEPS = 600;
 
@@ -21,7 +24,7 @@ class SubnetsPropertyTest {
         IpamConfig config = config(random);
         Result<IpamState> opened = IpamState.of(config, UsageListener.NONE);
         if (opened instanceof Refused<IpamState>(Refusal why)) {
-            assertThat(why.message()).contains("excluded network"); // it can happen that they cover a pool
+            assertThat(why.message()).contains("excluded network"); // random exclusions may cover a whole pool
             return;
         }
         IpamState state = opened.orElseThrow();
@@ -68,7 +71,10 @@ class SubnetsPropertyTest {
         assertReplays(config, log, results, state.toBytes());
     }
 
-    /** What one requester released lies beside what nobody in particular did, and became nobody's too when it released more. */
+    /**
+     * A named requester's quarantine entry is adjacent to an anonymous one, and becomes anonymous itself when the
+     * requester releases another subnet.
+     */
     @Example
     void readsNeighboursInQuarantineThatStayedApart() throws MalformedStateException {
         answersAsListsAndLoopsDo(-24120);
@@ -90,7 +96,10 @@ class SubnetsPropertyTest {
         }
     }
 
-    /** The same log on another state gives the same results, and the same bytes, whatever was stored and read meanwhile. */
+    /**
+     * Checks that replaying the log on a fresh state gives the same results and bytes, regardless of any serialization
+     * in between.
+     */
     private static void assertReplays(IpamConfig config, List<Command<?>> log, List<Result<?>> results, byte[] bytes) {
         IpamState replayed = IpamState.of(config, UsageListener.NONE).orElseThrow();
         for (int i = 0; i < log.size(); i++) {
@@ -114,7 +123,7 @@ class SubnetsPropertyTest {
         return config;
     }
 
-    /** Within 10.0.0.0/22, of /25 to /31. */
+    /** Returns a random /25 to /31 subnet within 10.0.0.0/22. */
     private static Subnet anySubnet(SplittableRandom random) {
         int prefix = random.nextInt(25, 32);
         int host = random.nextInt(1 << 10) & -1 << (32 - prefix);

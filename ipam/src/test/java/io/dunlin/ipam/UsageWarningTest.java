@@ -16,11 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whatever fills a pool warns, by request as by claim, and whatever empties it has the next warning come again. */
+/** Tests that both requests and claims raise usage warnings, and that releases re-arm them. */
 class UsageWarningTest {
     private static final Requester ANY = Requester.ANONYMOUS;
     private static final Subnet ONE = Subnet.parse("10.0.0.0/24");
-    /** Its other address is the gateway's. */
+    /** A subnet with one allocatable address, because the other one is the gateway. */
     private static final Subnet PAIR = Subnet.parse("192.168.7.0/31");
 
     private static final String SUBNETS_FULL = "95: 10.0.0.0/24 cut into /24 1";
@@ -28,7 +28,7 @@ class UsageWarningTest {
 
     private final List<String> warnings = new ArrayList<>();
 
-    /** A pool of one subnet. */
+    /** A state whose only pool has a single subnet. */
     private final IpamState state = IpamState.of(
                     IpamConfig.of().pool("10.0.0.0/24", 24).quarantine(Duration.ZERO),
                     (percent, usage) -> warnings.add(percent + ": " + usage.pool() + " " + usage.granted()))
@@ -63,12 +63,15 @@ class UsageWarningTest {
         assertThat(warnings).hasSize(3);
     }
 
-    /** As subnets and addresses do; and as there are more than one of them, a release is seen to count where no claim before it did. */
+    /**
+     * Ports behave like subnets and addresses. Because the pool has many values, this also shows that the release
+     * itself re-arms the warning.
+     */
     @Test
     void portsWarnAgainAfterTheReleaseThatBroughtThemFivePointsBelow() {
         NumberSpace ports = NumberSpace.TCP_PORT;
         int size = ports.last() - ports.first() + 1;
-        int first80 = 2215; // of 2768
+        int first80 = 2215; // 80 % of 2768
         int last75 = 2076;
         String at80 = "80: TCP ports 30000 to 32767 2215";
         String at95 = "95: TCP ports 30000 to 32767 2630";

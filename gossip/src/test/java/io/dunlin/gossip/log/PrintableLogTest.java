@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.helpers.MessageFormatter;
 
-/** As a program that embeds a member or a node sees it, with a log of its own. */
+/** Tests the log output as an embedding application with its own logging backend sees it. */
 class PrintableLogTest {
     private final List<String> lines = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Peers that do all they can to hurt a transport: they are slow, claim much, or are many. */
+/** Tests the transport against hostile peers that are slow, declare huge lengths, or open many connections. */
 @Timeout(60)
 class HostilePeersTest {
     private static final Duration SHORT = Duration.ofMillis(300);
@@ -47,7 +47,8 @@ class HostilePeersTest {
         try (var client = new Socket()) {
             client.setReceiveBufferSize(4096);
             client.connect(a.address);
-            client.getOutputStream().write(Station.frame("x".repeat(8_000_000))); // more than its system takes unread
+            // more than the socket buffers can hold
+            client.getOutputStream().write(Station.frame("x".repeat(8_000_000)));
             assertThat(a.nextCall()).hasSize(8_000_000);
 
             a.awaitNoStreams();
@@ -85,7 +86,8 @@ class HostilePeersTest {
         var member = stations.open("127.0.0.2");
         var strangers = new ArrayList<Socket>();
         byte[] most = new byte[5 << 20];
-        System.arraycopy(HexFormat.of().parseHex("00600000"), 0, most, 0, 4); // claims more than it sends
+        // the declared length exceeds what is sent
+        System.arraycopy(HexFormat.of().parseHex("00600000"), 0, most, 0, 4);
         try {
             for (int i = 0; i < 4; i++) {
                 Socket stranger = connect(a.address, "127.0.0.9");
@@ -93,7 +95,7 @@ class HostilePeersTest {
                 try {
                     stranger.getOutputStream().write(most);
                 } catch (IOException e) {
-                    // closed while it was sending: what is tested for
+                    // expected: the transport closed the connection during the write
                 }
             }
             a.awaitCount(STREAMS_REFUSED_NO_MEMORY, 1);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Over loopback: what the transport promises. */
+/** Tests the transport's contract over loopback. */
 @Timeout(60)
 class NettyTransportTest {
     private static final Duration SHORT = Duration.ofMillis(300);
@@ -246,7 +246,7 @@ class NettyTransportTest {
             assertThat(pending.get()).isInstanceOf(CallResult.Failed.class);
             assertThat(a.callsToldTwice()).isZero();
             assertThat(client.getInputStream().read()).isEqualTo(-1);
-            // its ports are free again
+            // the ports have been released
             try (var tcp = new ServerSocket();
                     var udp = new DatagramSocket(a.address)) {
                 tcp.bind(a.address);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Eight places, three for one address, and a thousand bytes. */
+/** Tests eviction with eight slots, at most three per address, and a budget of 1,000 bytes. */
 class PeerStreamsTest {
     private static final long OVERDUE = TimeUnit.SECONDS.toNanos(PeerStreams.GRACE_SECONDS);
 

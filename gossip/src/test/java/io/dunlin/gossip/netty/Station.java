@@ -26,11 +26,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A transport with a thread of its own; its messages are text behind a length of four bytes, and "x" is answered by "re: x". */
+/**
+ * A transport with its own thread. Its messages are text with a four-byte length prefix, and it responds to "x" with
+ * "re: x".
+ */
 final class Station implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    /** Of which the largest messages of these tests have a twentieth. */
+    /** A heap size of which one twentieth holds the largest messages of these tests. */
     static final long LARGE_HEAP = 1L << 30;
 
     final InetSocketAddress address;
@@ -185,7 +188,7 @@ final class Station implements AutoCloseable {
         awaitCount(TransportCounter.STREAM_BYTES_RECEIVED, atLeast);
     }
 
-    /** Asks on the loop, after each thing that happens there. */
+    /** Waits for a condition, evaluating it repeatedly on the event loop. */
     private void await(BooleanSupplier condition) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         var isMet = new CompletableFuture<Boolean>();

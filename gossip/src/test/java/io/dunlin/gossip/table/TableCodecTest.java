@@ -71,21 +71,22 @@ class TableCodecTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "", // no message at all
+                "", // empty input
                 "d7444c01", // no type
-                "d7444c0201026e310102030405060708", // another magic
+                "d7444c0201026e310102030405060708", // wrong magic number
                 "d7444c0107026e31", // unknown type
                 "d7444c0101000102030405060708", // no sender
                 "d7444c010102c3280102030405060708", // not UTF-8
-                "d7444c0106026e31ffffffffffffffffff", // a number that does not end
-                "d7444c0106026e318080808080808080808001", // a number beyond 63 bits
-                "d7444c0103026e310000000000000000ffffffff07", // digests that are not there
-                "d7444c0100026e31090404000901" + "0174016a01" + "010176", // more removals forgotten than known
-                "d7444c0100026e31090404020201" + "0174016a05" + "010176", // an entry beyond the range
-                "d7444c0100026e31090404020201" + "0174016a00" + "010176", // two entries of one version
-                "d7444c0100026e31090404020201" + "0174016a01" + "02", // neither removed nor a value
-                "d7444c0100026e31090404020201" + "00016a01" + "00", // a table without a name
-                "d7444c0100026e310905ffffffffffffffff7f020200", // a version beyond 63 bits
+                "d7444c0106026e31ffffffffffffffffff", // unterminated varint
+                "d7444c0106026e318080808080808080808001", // varint exceeds 63 bits
+                "d7444c0103026e310000000000000000ffffffff07", // digest count exceeds the input
+                // tombstone horizon beyond the sender's version
+                "d7444c0100026e31090404000901" + "0174016a01" + "010176",
+                "d7444c0100026e31090404020201" + "0174016a05" + "010176", // entry version outside the range
+                "d7444c0100026e31090404020201" + "0174016a00" + "010176", // repeated entry version
+                "d7444c0100026e31090404020201" + "0174016a01" + "02", // unknown entry kind
+                "d7444c0100026e31090404020201" + "00016a01" + "00", // empty table name
+                "d7444c0100026e310905ffffffffffffffff7f020200", // version exceeds 63 bits
             })
     void refuses(String hex) {
         byte[] bytes = HexFormat.of().parseHex(hex);

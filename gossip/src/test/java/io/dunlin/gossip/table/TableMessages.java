@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** One message of each kind, with what is special about its fields. */
+/** Sample messages of every type, with edge-case field values. */
 final class TableMessages {
     private TableMessages() {}
 

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.gossip.wire.ProtocolException;
 
-/** Any bytes as a message of tables: refused by the one documented exception, or understood and written again as something equal. */
+/**
+ * Fuzzes the table codec. Any input must either throw the documented exception, or decode to a message that survives a
+ * round trip.
+ */
 class TableMessagesFuzzTest {
     @FuzzTest
     void readsAnyBytes(byte[] data) {
@@ -16,7 +19,7 @@ class TableMessagesFuzzTest {
             return;
         }
         byte[] written = TableCodec.encode(message);
-        // Numbers may come in more bytes than they need.
+        // The input may use overlong varints.
         assertThat(written.length).isLessThanOrEqualTo(data.length);
         try {
             assertThat(TableCodec.decode(written)).isEqualTo(message);

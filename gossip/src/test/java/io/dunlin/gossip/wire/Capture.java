@@ -12,13 +12,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A pcap file of real agents on a loopback, where nothing is lost, repeated or out of order: UDP payloads, and what each side of a TCP connection sent. */
+/**
+ * The UDP payloads and per-direction TCP streams of a pcap file. The captures are of real agents on loopback, so they
+ * contain no loss, duplication or reordering.
+ */
 record Capture(List<byte[]> packets, List<byte[]> streams) {
     private static final int ETHERNET = 14;
     private static final int TCP = 6;
     private static final int UDP = 17;
 
-    /** The capture among the resources beside this class. */
+    /** Loads a capture from this package's resources. */
     static Capture named(String name) {
         try (InputStream in = Capture.class.getResourceAsStream(name)) {
             if (in == null) {

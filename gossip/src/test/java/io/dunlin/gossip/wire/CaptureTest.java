@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What agents of hashicorp/memberlist 0.2.2 sent to each other: it is understood wholly, and what is understood becomes the same bytes
- * again, through compression and encryption. Keys are zero bytes.
+ * Tests traffic captured between hashicorp/memberlist 0.2.2 agents. Every message must decode and re-encode to the same
+ * bytes, including compression and encryption. The keys are all zeros.
  */
 class CaptureTest {
     @ParameterizedTest
@@ -53,12 +53,17 @@ class CaptureTest {
         }
     }
 
-    /** An agent says "empty" of its own and "nil" of others, which is the same to us. */
+    /**
+     * Returns whether a message has empty metadata. Agents encode that as an empty string for themselves and as nil for
+     * others, and the decoder does not distinguish the two.
+     */
     private static boolean hasEmptyMeta(Message message) {
         return message instanceof Alive alive && alive.meta().length() == 0;
     }
 
-    /** With and without compression and CRC, which agents choose by what they know of each other. */
+    /**
+     * Returns the encodings with and without compression and CRC, which agents choose according to the peer's versions.
+     */
     private static List<byte[]> encodings(byte[] packet, List<Message> messages, @Nullable KeyRing ring, int protocol) {
         List<byte[]> encoded = messages.stream().map(MessageCodec::encode).toList();
         var encodings = new ArrayList<byte[]>();
@@ -82,7 +87,7 @@ class CaptureTest {
                         .encodeReply(message));
     }
 
-    /** The nonce that is in {@code bytes}, as if it were drawn by chance once more. */
+    /** Returns a generator that replays the nonce found in {@code bytes}. */
     private static RandomGenerator nonce(byte[] bytes, int at) {
         return new RandomGenerator() {
             @Override

@@ -34,8 +34,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Messages that hashicorp/memberlist 0.2.2's own encoder wrote (lines of a name and hexadecimal digits), at the borders of MessagePack's
- * forms: numbers of one, two and four bytes, strings below and above 31 and 255.
+ * Tests golden messages written by hashicorp/memberlist 0.2.2's encoder, stored as lines of a name and hex digits. They
+ * cover the boundaries between MessagePack forms: integers of one, two and four bytes, and string lengths around 31 and
+ * 255.
  */
 class GoldenMessagesTest {
     private static final Map<String, byte[]> GOLDEN = read();
@@ -121,7 +122,10 @@ class GoldenMessagesTest {
         assertThat(codec.encodeReply(refusal)).isEqualTo(golden("refusal"));
     }
 
-    /** Our lengths above 127 are of the signed forms, as newer encoders write them, so they are not the same bytes. */
+    /**
+     * For lengths above 127 the bytes differ from the golden ones, because this codec uses the signed forms, as newer
+     * encoders do.
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 127, 128, 255, 256, 32_767, 32_768, 65_536})
     void userMessageOnAStream(int length) throws ProtocolException {

@@ -131,7 +131,7 @@ class KeyRingTest {
     @Test
     void showsFingerprintsAndNoKeys() {
         try (var ring = KeyRing.of(new byte[16], new byte[32])) {
-            // the beginnings of SHA-256 over 16 and over 32 zero bytes
+            // the prefixes of the SHA-256 hashes of 16 and 32 zero bytes
             assertThat(ring).hasToString("KeyRing[374708ff, 66687aad]");
             assertThat(ring.primary().fingerprint()).isEqualTo("374708ff");
             assertThatExceptionOfType(NotSerializableException.class).isThrownBy(() -> serialize(ring.primary()));
@@ -183,7 +183,8 @@ class KeyRingTest {
             });
             try (var all = KeyRing.of(FIRST, SECOND)) {
                 do {
-                    assertThat(opens(ring, all)).isTrue(); // sealed with a key that was primary, never with a wiped one
+                    // always encrypted with a current or former primary key, never with a wiped one
+                    assertThat(opens(ring, all)).isTrue();
                 } while (!changes.isDone());
             }
             changes.get();

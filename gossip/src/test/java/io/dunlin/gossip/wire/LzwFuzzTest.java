@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.util.Arrays;
 
-/** Any bytes as a compressed text, and as a text. */
+/** Fuzzes LZW, using each input both as compressed data and as data to compress. */
 class LzwFuzzTest {
     private static final int MAX = 1 << 16;
 

@@ -17,11 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real bytes are in {@link CaptureTest} and {@link GoldenMessagesTest}. */
+/** Tests the LZW codec. {@link CaptureTest} and {@link GoldenMessagesTest} cover data from the real implementation. */
 class LzwTest {
     private static final int ANY = 1 << 20;
 
-    /** Codes of the empty text, of "a" and of "aaaa", written out by hand: clear, literals and pairs, end; of 9 bits each, the lowest first. */
+    /**
+     * Checks the manually derived encodings of the empty string, "a" and "aaaa": a clear code, literals and pairs, and
+     * an end code, each of 9 bits with the least significant bit first.
+     */
     @ParameterizedTest
     @ValueSource(strings = {" 000302", "a 00c30404", "aaaa 00c3080c1310"})
     void writesCodesOfNineBitsLowestFirst(String example) throws ProtocolException {
@@ -41,7 +44,7 @@ class LzwTest {
     @Property(tries = 200)
     void theTableFillsAtEveryLengthAroundItsBorders(@ForAll("borders") int length, @ForAll Random random)
             throws ProtocolException {
-        // no pair of random bytes comes twice soon, so that about each byte takes a code
+        // random byte pairs rarely repeat, so nearly every byte takes one code
         var text = new byte[length];
         random.nextBytes(text);
         assertThat(decompress(compress(text))).isEqualTo(text);
@@ -76,14 +79,20 @@ class LzwTest {
                 });
     }
 
-    /** Around where codes grow by a bit, and where the table is full: 257 + n codes. */
+    /**
+     * Returns lengths near the points where the code width grows and where the table is full. A text of n bytes uses
+     * about 257 + n codes.
+     */
     @Provide
     Arbitrary<Integer> borders() {
         return Arbitraries.of(254, 766, 1_790, 3_838, 7_676, 11_514)
                 .flatMap(border -> Arbitraries.integers().between(border - 4, border + 4));
     }
 
-    /** One code more than the table has, without a clear: Go's writer never does so, its reader goes on with the table as it is. */
+    /**
+     * Sends more codes than the table holds, without a clear code. Go's writer never does this, but its reader
+     * continues with the table unchanged.
+     */
     @Test
     void aFullTableStaysAsItIsUntilItIsCleared() throws ProtocolException {
         var codes = new Codes();
@@ -92,7 +101,7 @@ class LzwTest {
             codes.write('a' + i % 26);
             expected.append((char) ('a' + i % 26));
         }
-        codes.write(4_095); // the last pair that found room: of the codes 3,837 and 3,838, counted from 0
+        codes.write(4_095); // the last table entry, which is the pair of input codes 3,837 and 3,838 (counting from 0)
         expected.append((char) ('a' + 3_837 % 26)).append((char) ('a' + 3_838 % 26));
         codes.write(LzwEncoder.CLEAR);
         codes.write('z');
@@ -160,7 +169,7 @@ class LzwTest {
         return new LzwDecoder().decode(compressed, 0, compressed.length, new Allowance(ANY));
     }
 
-    /** Codes as a writer puts them that never clears the table by itself. */
+    /** A code writer that never clears the table on its own. */
     private static final class Codes {
         private final byte[] bytes = new byte[16_384];
         private int bits;

@@ -49,7 +49,7 @@ class MessageCodecTest {
     void whatWasEncodedIsDecoded(@ForAll("messages") Message message) throws ProtocolException {
         byte[] bytes = MessageCodec.encode(message);
         assertThat(MessageCodec.decode(bytes, 0, bytes.length)).isEqualTo(message);
-        // anywhere in a packet, whatever is around it
+        // at any offset in a packet, regardless of the surrounding bytes
         var around = new byte[bytes.length + 20];
         Arrays.fill(around, (byte) 0xc1);
         System.arraycopy(bytes, 0, around, 7, bytes.length);
@@ -215,7 +215,7 @@ class MessageCodecTest {
 
     @Test
     void neitherDepthNorClaimedLengthsCostAnything() {
-        // an unknown field with a hundred thousand arrays in each other, and one that claims four billion values
+        // an unknown field with 100,000 nested arrays, and one that declares four billion values
         byte[] deep =
                 new MsgPackWriter(8).type(MessageType.NACK).map(1).type(0xa0).toBytes();
         byte[] arrays = Arrays.copyOf(deep, 100_000);
@@ -290,7 +290,7 @@ class MessageCodecTest {
         assertThatIllegalArgumentException().isThrownBy(() -> MessageCodec.encode(new Refusal("no")));
     }
 
-    /** A map of two fields, of which the second is for the caller to add. */
+    /** Starts a map of two fields. The caller adds the second. */
     private static MsgPackWriter alive() {
         return new MsgPackWriter(64)
                 .type(MessageType.ALIVE)

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Any bytes as a packet: in the clear; behind a label; and, as nobody guesses a tag, as the text of an encrypted packet, of either version.
- * Whatever is understood can be said again.
+ * Fuzzes the packet codec with each input as a plain packet, after a label, and as the plaintext of an encrypted packet
+ * of either version, since a fuzzer cannot guess the tag. Whatever decodes must survive a round trip.
  */
 class PacketCodecFuzzTest {
     private static final KeyRing RING = KeyRing.of(new byte[16]);

@@ -35,7 +35,7 @@ class PacketCodecTest {
 
     private final List<Message> out = new ArrayList<>();
 
-    /** Every combination of label, key and compression, at both versions of encryption. */
+    /** Returns every combination of label, key and compression, for both encryption versions. */
     static Stream<PacketCodec> codecs() {
         var codecs = new ArrayList<PacketCodec>();
         for (String label : new String[] {"", "blue", "x".repeat(255)}) {
@@ -105,7 +105,10 @@ class PacketCodecTest {
         assertThat(codec.decode(packet, (each, _) -> out.add(each))).isNull();
     }
 
-    /** A weakness of memberlist's: what is left of the text is right, but padding is taken for text. */
+    /**
+     * Documents a weakness of memberlist's format: if the version byte is changed, the packet still authenticates, but
+     * its padding is read as plaintext.
+     */
     @Test
     void theVersionOfTheEncryptionIsNotProtected() {
         var ring = KeyRing.of(new byte[16]);
@@ -131,7 +134,7 @@ class PacketCodecTest {
         assertThat(out).isEmpty();
     }
 
-    /** CRC-32 of "123456789" is cbf43926 in every table of checksums. */
+    /** The standard check value of CRC-32 for "123456789" is cbf43926. */
     @Test
     void theCrcIsTheOneOfIeee8023() {
         byte[] user = MessageCodec.encode(new User(Bytes.utf8("123456789")));
@@ -182,7 +185,10 @@ class PacketCodecTest {
         assertThat(out).isEqualTo(THREE);
     }
 
-    /** By a cipher of the JDK's, from memberlist's description: magic, length, label; version, nonce, text and tag; the label authenticated. */
+    /**
+     * Checks the layout with the JDK's cipher, following memberlist's description: magic, length and label, then
+     * version, nonce, ciphertext and tag, with the label as authenticated data.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"", "blue"})
     void aPacketIsLaidOutAsMemberlistSays(String label) throws GeneralSecurityException {
@@ -286,7 +292,7 @@ class PacketCodecTest {
         assertThat(decodePadded(text)).isEqualTo(Refused.MALFORMED);
     }
 
-    /** Sealed without padding, and then said to be with it. */
+    /** Encrypts without padding, and then decodes the packet as if it were padded. */
     private @Nullable Refused decodePadded(byte[] text) {
         var codec = new PacketCodec("", KeyRing.of(new byte[16]), false, new Random(1));
         byte[] packet = codec.encode(List.of(text), false);

@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** How much a packet may hold: bytes, messages, compounds in compounds, and what comes out of compression. */
+/** Tests the limits of a packet: size, message count, nesting depth and decompressed size. */
 class PacketLimitsTest {
     private final List<Message> out = new ArrayList<>();
 
@@ -60,7 +60,7 @@ class PacketLimitsTest {
             }
         }
         assertThat(out).hasSize(PacketCodec.MAX_NESTING - 1);
-        // the empty compound beside the message is one level more
+        // the empty compound next to the message adds one level
         assertThat(plain().decode(nested, (each, _) -> out.add(each))).isEqualTo(Refused.NESTED_TOO_DEEP);
         byte[] compressed = new byte[1_000];
         for (int depth = 0; depth <= PacketCodec.MAX_NESTING; depth++) {
@@ -91,7 +91,7 @@ class PacketLimitsTest {
         byte[] bomb = new Compression().compressed(new byte[PacketCodec.MAX_PACKET + 1]);
         assertThat(bomb.length).isLessThan(600);
         assertThat(plain().decode(bomb, (each, _) -> out.add(each))).isEqualTo(Refused.DECOMPRESSES_TOO_LARGE);
-        // nor do many small ones: a packet has one budget
+        // many small bombs fail too, because the budget is per packet
         byte[] third = new byte[PacketCodec.MAX_PACKET / 3];
         third[0] = MessageType.USER;
         byte[] small = new Compression().compressed(third);

@@ -22,7 +22,7 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 
-/** Messages of every kind, with numbers, names and lengths from border to border. */
+/** Generates messages of every type, with numbers, names and lengths across their full ranges. */
 final class RandomMessages {
     private RandomMessages() {}
 
@@ -97,11 +97,11 @@ final class RandomMessages {
 
     private static Arbitrary<String> names() {
         return Arbitraries.strings()
-                .ofMaxLength(MessageCodec.MAX_NAME / 3) // of 3 bytes at most, as UTF-16 units are
+                .ofMaxLength(MessageCodec.MAX_NAME / 3) // a UTF-16 code unit takes at most 3 bytes in UTF-8
                 .filter(RandomMessages::isWhole);
     }
 
-    /** Without halves of surrogate pairs, which have no UTF-8. */
+    /** Returns whether {@code text} has no unpaired surrogates, which UTF-8 cannot encode. */
     private static boolean isWhole(String text) {
         return text.equals(Bytes.utf8(text).text());
     }

@@ -8,8 +8,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Any bytes as a stream: in the clear, and as the text of an encrypted message. The framer finds the same end however the bytes come in, and
- * nothing is decoded that it does not find whole. Whatever is understood can be said again.
+ * Fuzzes the stream codec with each input as a plain stream and as the plaintext of an encrypted message. The framer
+ * must find the same end however the input is split, and only completely framed messages may decode. Whatever decodes
+ * must survive a round trip.
  */
 class StreamCodecFuzzTest {
     private static final KeyRing RING = KeyRing.of(new byte[16]);

@@ -84,7 +84,7 @@ class StreamCodecTest {
         return RandomMessages.onStreams();
     }
 
-    /** The stream comes in pieces, and something else comes behind it. */
+    /** Frames a message that arrives in random pieces and is followed by unrelated bytes. */
     private static int framed(StreamCodec codec, byte[] message, Random random) {
         StreamFramer framer = codec.newFramer();
         byte[] stream = Arrays.copyOf(message, message.length + 10);
@@ -121,7 +121,8 @@ class StreamCodecTest {
         byte[] bytes = codec.encode(message);
         int version = 2 + "blue".length() + StreamCodec.ENCRYPTED_HEADER;
         for (int i = 0; i < bytes.length; i++) {
-            for (int bit = i == version ? 1 : 0; bit < 8; bit++) { // see PacketCodecTest of that bit
+            // the lowest version bit is unauthenticated; see PacketCodecTest
+            for (int bit = i == version ? 1 : 0; bit < 8; bit++) {
                 bytes[i] ^= (byte) (1 << bit);
                 assertThatExceptionOfType(ProtocolException.class)
                         .isThrownBy(() -> codec.decode(bytes))
@@ -149,7 +150,10 @@ class StreamCodecTest {
         assertThatExceptionOfType(ProtocolException.class).isThrownBy(() -> blue.decodeReply(request));
     }
 
-    /** By a cipher of the JDK's, from memberlist's description: type and length, version, nonce, text and tag; the first two and the label authenticated. */
+    /**
+     * Checks the layout with the JDK's cipher, following memberlist's description: type, length, version, nonce,
+     * ciphertext and tag, with the type, length and label as authenticated data.
+     */
     @Test
     void anEncryptedMessageIsLaidOutAsMemberlistSays() throws GeneralSecurityException {
         Message message = new User(Bytes.utf8("data"));
@@ -262,7 +266,7 @@ class StreamCodecTest {
                         "1048577 nodes and 0 bytes of user state are too much: the limits are 1048576 and 20971520");
         refuses(Refused.MALFORMED, codec, pushPullHeader(StreamCodec.MAX_NODES + 1, 0));
         refuses(Refused.MALFORMED, codec, pushPullHeader(0, StreamCodec.MAX_USER_STATE + 1));
-        // nothing is made room for before it is there
+        // nothing is allocated for data that has not arrived
         refuses(Refused.TRUNCATED, codec, pushPullHeader(StreamCodec.MAX_NODES, StreamCodec.MAX_USER_STATE));
         refuses(Refused.TRUNCATED, codec, pushPullHeader(0, StreamCodec.MAX_USER_STATE));
     }
@@ -279,7 +283,7 @@ class StreamCodecTest {
                 claim(MessageType.REFUSAL, Field.ERROR),
                 claim(MessageType.ACK, Field.PAYLOAD),
                 claim(MessageType.PING, Field.NODE));
-        for (int round = 0; round < 2; round++) { // the first loads classes
+        for (int round = 0; round < 2; round++) { // the first round loads classes
             long before = threads.getCurrentThreadAllocatedBytes();
             for (byte[] claim : claims) {
                 assertThat(codec.newFramer().messageLength(claim, claim.length)).isNegative();
@@ -296,7 +300,7 @@ class StreamCodecTest {
         }
     }
 
-    /** A field that claims 16 MiB and has none. */
+    /** Returns a field that declares 16 MiB but has no content. */
     private static byte[] claim(int type, Field field) {
         return new MsgPackWriter(32)
                 .type(type)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Of whole messages: {@link StreamCodecTest} and {@link CaptureTest}. */
+/** Tests the framer's limits. {@link StreamCodecTest} and {@link CaptureTest} cover complete messages. */
 class StreamFramerTest {
     @Test
     void looksAtEachByteOnce() {
@@ -32,7 +32,7 @@ class StreamFramerTest {
         int headerAndNode = 200;
         for (int length = 0; length < message.length; length += 10) {
             assertThat(framer.messageLength(stream, length)).isEqualTo(StreamFramer.INCOMPLETE);
-            // what was passed is not read again: it may as well be something else
+            // overwrite the bytes already skipped, to prove that they are not read again
             Arrays.fill(stream, 0, Math.max(0, length - headerAndNode), (byte) 0xc1);
         }
         assertThat(framer.messageLength(stream, stream.length)).isEqualTo(message.length);

@@ -32,7 +32,7 @@ class TurningKeysTest {
         return keys;
     }
 
-    /** Which key one speaks to the other by. */
+    /** Returns the fingerprint of the key that {@code from} uses for messages to {@code to}. */
     private static String chosen(TurningKeys from, TurningKeys to) {
         return from.keyFor(to.announce(Bytes.EMPTY)).fingerprint();
     }
@@ -78,7 +78,7 @@ class TurningKeysTest {
         }
     }
 
-    /** Ascending numbers are older keys: both have the same order. */
+    /** Generates key lists in which higher numbers are older keys, so that both members agree on the order. */
     @Provide
     Arbitrary<List<Integer>> keys() {
         return Arbitraries.integers()
@@ -159,7 +159,6 @@ class TurningKeysTest {
 
     @Test
     void saysNothingOfKeysButTheirFingerprints() {
-        assertThat(holding(1))
-                .hasToString("TurningKeys[" + fingerprint(1) + "] beside KeyRing[" + fingerprint(100) + "]");
+        assertThat(holding(1)).hasToString("TurningKeys[" + fingerprint(1) + "] and KeyRing[" + fingerprint(100) + "]");
     }
 }
