@@ -1,4 +1,4 @@
-# A node's file with every key there is, for TypedTest, which reads it through the program's own reader.
+# A configuration file that uses every key. TypedTest parses it with the daemon's own reader.
 node: host1
 dataPath:
   address: 192.168.39.1

@@ -1,14 +1,14 @@
-# This host's node. As long as all lines here are comments, it waits for a swarm:
+# Node configuration. While this file contains only comments, the node waits to join a swarm:
 #
 #     overlay-node swarm init                         on the first host
-#     overlay-node swarm join --token TOKEN HOST      on the others, as "swarm init" says
+#     overlay-node swarm join --token TOKEN HOST      on the other hosts, as printed by "swarm init"
 #
-# To do without managers, describe the node here instead, and have it start anew: systemctl restart dunlin.
-# Later changes of networks need no more than systemctl reload dunlin. man overlay-node-run explains every key.
+# To run without managers, configure the node below and restart it: systemctl restart dunlin.
+# To apply later changes to networks, run systemctl reload dunlin. man overlay-node-run explains every key.
 
-#node: host1                          # each host has its own name
-#dataPath: {address: eth0}            # this host's interface or address that the others reach it by
-#gossip: {join: [192.168.39.2]}       # any other node; {}: this is the first one
+#node: host1                          # must be unique in the cluster
+#dataPath: {address: eth0}            # the interface or address at which other nodes reach this host
+#gossip: {join: [192.168.39.2]}       # any other node; use {} on the first node
 #networks:
 #  - name: backend
 #    endpoints:

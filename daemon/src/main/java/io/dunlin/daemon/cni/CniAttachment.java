@@ -13,15 +13,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A container's interface in a network.
+ * A container's interface in an overlay network.
  *
  * @param configuration the name of the runtime's network configuration
- * @param network the overlay network
- * @param endpoint as {@link EndpointJson} reads it
- * @param inode of its namespace. A path such as {@code /proc/PID/ns/net} is another process's after the host's next start, perhaps the host's own
+ * @param network the name of the overlay network
+ * @param endpoint the endpoint, in the JSON form of {@link EndpointJson}
+ * @param inode the inode of the container's network namespace. It detects that a path such as {@code /proc/PID/ns/net}
+ *     refers to another namespace after a reboot, possibly the host's
  */
 record CniAttachment(String configuration, String container, String network, ObjectNode endpoint, long inode) {
-    /** The inode of what is not there. */
+    /** The inode value for a path that does not exist. */
     private static final long NONE = 0;
 
     static CniAttachment of(CniCall call) throws CniException {
@@ -47,13 +48,13 @@ record CniAttachment(String configuration, String container, String network, Obj
         }
     }
 
-    /** Whether the container's namespace is there, and no other one in its place. */
+    /** Returns whether the namespace path still refers to the container's namespace. */
     boolean hasNamespace() {
         long now = inode(namespace());
         return now != NONE && now == inode;
     }
 
-    /** The same with the addresses that it has got, which it is to have again. */
+    /** Returns a copy with the allocated addresses, so that the container gets the same ones after a node restart. */
     CniAttachment addresses(List<String> granted) {
         ObjectNode complete = endpoint.deepCopy();
         granted.forEach(complete.putArray("addresses")::add);
@@ -80,7 +81,10 @@ record CniAttachment(String configuration, String container, String network, Obj
         return RequestCodec.decode(endpoint, EndpointJson.class).toSpec();
     }
 
-    /** Whether a runtime means this one: it tells interfaces of a network apart by container and name. */
+    /**
+     * Returns whether this attachment has the given network configuration, container ID and interface name, which
+     * together identify it in CNI.
+     */
     boolean isOf(String network, String id, String interfaceName) {
         return configuration.equals(network) && container.equals(id) && device().equals(interfaceName);
     }

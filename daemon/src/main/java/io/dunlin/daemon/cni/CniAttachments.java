@@ -19,14 +19,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Gives containers their interfaces, and takes them back. */
+/** Attaches containers to overlay networks and detaches them. */
 final class CniAttachments {
     private final NetworkReconciler networks;
     private final Participation participation;
     private final CniState state;
 
-    /** Networks that containers have made, and nobody else. */
-    private final Set<String> made = new HashSet<>(); // under this
+    /** The networks that were created only for containers. */
+    private final Set<String> made = new HashSet<>(); // guarded by this
 
     CniAttachments(NetworkReconciler networks, Participation participation, CniState state) {
         this.networks = networks;
@@ -34,19 +34,20 @@ final class CniAttachments {
         this.state = state;
     }
 
-    /** Gives interfaces back to the containers that outlived an earlier node. */
+    /** Restores the interfaces of containers that kept running while the node restarted. */
     synchronized void restore(Consumer<String> lines) {
         for (CniAttachment each : state.all()) {
             if (!each.hasNamespace()) {
-                forget(each, lines); // the container is gone, perhaps with the host's last start
+                forget(each, lines); // the container no longer exists, for example after a reboot
                 continue;
             }
             if (isWanted(networks.wanted(), each)) {
-                continue; // the node has moved within its process, and taken all along
+                continue; // the node was restarted within the same process and kept its desired state
             }
             try {
                 join(each.network());
-                var _ = networks.change(wanted -> with(wanted, each)); // kept up from now on, also where it has to wait
+                // the reconciler retries if the endpoint cannot be created yet
+                var _ = networks.change(wanted -> with(wanted, each));
             } catch (RejectedStateException e) {
                 lines.accept("container " + each.container() + " has lost its interface " + each.device() + ": "
                         + e.getMessage());
@@ -58,12 +59,15 @@ final class CniAttachments {
     private void forget(CniAttachment attachment, Consumer<String> lines) {
         try {
             state.remove(attachment);
-        } catch (IOException e) { // a full disk is no reason to leave all other containers without a network
-            lines.accept("containers' interfaces: " + OneLine.of(e));
+        } catch (IOException e) { // a full disk must not prevent the other containers from being restored
+            lines.accept("cannot update the CNI state file: " + OneLine.of(e));
         }
     }
 
-    /** Takes part in a network. One that nobody has made is made so, the same on all hosts by its name. Only then is it known whether the network is internal. */
+    /**
+     * Joins a network, creating it if necessary; networks created under the same name on several hosts are one network.
+     * Whether the network is internal is known only after joining.
+     */
     private void join(String network) {
         if (networks.wanted().network(network).isEmpty()) {
             var _ = networks.change(wanted -> joined(wanted, network));
@@ -71,7 +75,7 @@ final class CniAttachments {
         }
     }
 
-    /** Leaves a network that has no endpoint after all. */
+    /** Leaves a network after attaching an endpoint to it has failed. */
     private void leave(String network) {
         takeDown(wanted -> left(wanted, network));
     }
@@ -102,12 +106,15 @@ final class CniAttachments {
 
     private DesiredState without(DesiredState wanted, CniAttachment attachment) {
         if (!isWanted(wanted, attachment)) {
-            return wanted; // somebody has detached it by a command
+            return wanted; // a command has already detached the endpoint
         }
         return left(wanted.detach(attachment.network(), attachment.name()), attachment.network());
     }
 
-    /** What a command has made stays: a network, or services in one that containers have made. */
+    /**
+     * Returns the desired state after a container has left the network. The network is kept if a command created it or
+     * added services to it.
+     */
     private DesiredState left(DesiredState wanted, String network) {
         DesiredState left = participation.left(wanted, network);
         boolean isForContainersAlone = made.contains(network)
@@ -117,17 +124,17 @@ final class CniAttachments {
     }
 
     /**
-     * An interface that is there.
+     * An attachment whose endpoint exists.
      *
-     * @param spec with the addresses that it has got
+     * @param spec the endpoint, with its allocated addresses
      */
     record Attached(CniAttachment attachment, EndpointSpec spec, OverlayNetwork network) {}
 
-    /** Gives a container an interface. If that fails nothing is left of it. */
+    /** Creates a container's interface. A failure rolls back all changes. */
     synchronized Attached add(CniAttachment attachment) throws IOException, CniException {
         Optional<CniAttachment> before = find(attachment.configuration(), attachment.container(), attachment.device());
         if (before.isPresent()) {
-            remove(before.get()); // an earlier call whose answer was lost
+            remove(before.get()); // left over from an earlier call whose response was lost
         }
         join(attachment.network());
         try {
@@ -140,7 +147,7 @@ final class CniAttachments {
         if (there.isEmpty()) {
             String why = networks.waitsFor(
                             new Difference.Item(Difference.Kind.ENDPOINT, attachment.network(), attachment.name()))
-                    .orElse("it was taken away at once");
+                    .orElse("it was removed immediately after it was created");
             takeDown(wanted -> without(wanted, attachment));
             throw new CniException(CniException.TRY_AGAIN_LATER, "endpoint " + attachment.name() + ": " + why);
         }
@@ -170,7 +177,7 @@ final class CniAttachments {
                 .findFirst();
     }
 
-    /** Returns a container's interface if it is as it was given. */
+    /** Returns a container's attachment, or throws if its endpoint does not exist. */
     synchronized Attached check(String configuration, String container, String device) throws CniException {
         return find(configuration, container, device)
                 .flatMap(this::attached)
@@ -179,7 +186,7 @@ final class CniAttachments {
                         "container " + container + " has no interface " + device + " in network " + configuration));
     }
 
-    /** Takes a container's interface away. Does nothing if it is gone. */
+    /** Removes a container's interface, if it exists. */
     synchronized void remove(String configuration, String container, String device) throws IOException {
         Optional<CniAttachment> there = find(configuration, container, device);
         if (there.isPresent()) {
@@ -193,13 +200,13 @@ final class CniAttachments {
     }
 
     /**
-     * An interface that a runtime still knows.
+     * An attachment that the runtime reports as still in use.
      *
-     * @param container its number
+     * @param container the container ID
      */
     record Valid(String container, String device) {}
 
-    /** Takes away what a runtime does not know. */
+    /** Removes the attachments of a network configuration that the runtime does not list as valid (CNI GC). */
     synchronized void collect(String configuration, List<Valid> valid) throws IOException {
         for (CniAttachment each : state.all()) {
             if (each.configuration().equals(configuration)

@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A runtime's call: what the plugin got in its environment, under the same names, and its configuration.
+ * A CNI invocation by a container runtime.
  *
- * @param request both, side by side
+ * @param request the network configuration merged with the plugin's environment variables, which keep their names
  */
 record CniCall(JsonNode request) {
-    /** Oldest first. Up to 0.4.0 a result's addresses tell their IP version. */
+    /** The supported CNI versions, oldest first. Up to 0.4.0, each address in a result includes its IP version. */
     static final List<String> VERSIONS = List.of("0.3.0", "0.3.1", "0.4.0", "1.0.0", "1.1.0");
 
     private static final String DEFAULT_NAMESPACE = "default";
@@ -33,7 +33,7 @@ record CniCall(JsonNode request) {
         return environment("CNI_IFNAME");
     }
 
-    /** The path of the container's network namespace. */
+    /** Returns the path of the container's network namespace. */
     String namespace() throws CniException {
         return environment("CNI_NETNS");
     }
@@ -46,17 +46,18 @@ record CniCall(JsonNode request) {
         return value;
     }
 
-    /** The version of the specification that the answer is to follow. */
+    /** Returns the CNI version that the response must conform to. */
     String version() throws CniException {
         String version = request.path("cniVersion").asText("0.1.0");
         if (!VERSIONS.contains(version)) {
             throw new CniException(
-                    CniException.INCOMPATIBLE_VERSION, "cniVersion \"" + version + "\": allowed are " + VERSIONS);
+                    CniException.INCOMPATIBLE_VERSION,
+                    "unsupported cniVersion \"" + version + "\": expected one of " + VERSIONS);
         }
         return version;
     }
 
-    /** The name of the configuration, which stands for one network. */
+    /** Returns the name of the network configuration, which identifies the network to the runtime. */
     String configuration() throws CniException {
         String name = request.path("name").asText();
         if (name.isEmpty()) {
@@ -65,7 +66,7 @@ record CniCall(JsonNode request) {
         return name;
     }
 
-    /** The overlay network: that of the configuration's name, unless it says another. */
+    /** Returns the name of the overlay network, which defaults to the name of the configuration. */
     String network() throws CniException {
         return request.path("network").asText(configuration());
     }
@@ -76,17 +77,23 @@ record CniCall(JsonNode request) {
         return service.isTextual() ? service.textValue() : null;
     }
 
-    /** Whether the container reaches the outside through its node. Runtimes count on a way there. */
+    /**
+     * Returns whether the container has external connectivity through its node. The default is true, because runtimes
+     * expect it.
+     */
     boolean hasGateway() throws CniException {
         JsonNode gateway = request.path("gateway");
         if (!(gateway instanceof MissingNode) && !gateway.isBoolean()) {
             throw new CniException(
-                    CniException.INVALID_CONFIGURATION, "\"gateway\" " + gateway + ": allowed are true and false");
+                    CniException.INVALID_CONFIGURATION, "invalid \"gateway\" " + gateway + ": expected true or false");
         }
         return gateway.asBoolean(true);
     }
 
-    /** Returns the addresses that the runtime requests: by the capability {@code ips}, or else by {@code IP} in {@code CNI_ARGS}. */
+    /**
+     * Returns the addresses that the runtime requests through the {@code ips} capability, or else through {@code IP} in
+     * {@code CNI_ARGS}.
+     */
     List<String> addresses() {
         JsonNode capability = request.path("runtimeConfig").path("ips");
         Stream<String> requested = capability.isEmpty()
@@ -95,7 +102,7 @@ record CniCall(JsonNode request) {
         return requested.map(address -> address.replaceFirst("/.*", "")).toList();
     }
 
-    /** Returns the result of the plugins before this one in the list; a missing node if it is the first. */
+    /** Returns the result of the preceding plugins in the chain, or a missing node if this plugin is the first. */
     JsonNode previousResult() {
         return request.path("prevResult");
     }
@@ -109,7 +116,9 @@ record CniCall(JsonNode request) {
         return arguments;
     }
 
-    /** What the endpoint is called: as the pod, where the runtime tells that, and else by the container's number. */
+    /**
+     * Returns the endpoint name: the pod name if the runtime provides a valid one, otherwise the short container ID.
+     */
     String endpoint() throws CniException {
         String pod = pod(arguments());
         return LegalName.isLegal(pod)
@@ -117,7 +126,10 @@ record CniCall(JsonNode request) {
                 : container().substring(0, Math.min(SHORT_ID, container().length()));
     }
 
-    /** A pod's name is its own only among those of its namespace. */
+    /**
+     * Returns the pod name, qualified with its Kubernetes namespace where needed, because it is unique only within that
+     * namespace.
+     */
     private static String pod(Map<String, String> arguments) {
         String name = arguments.getOrDefault("K8S_POD_NAME", "");
         String namespace = arguments.getOrDefault("K8S_POD_NAMESPACE", DEFAULT_NAMESPACE);

@@ -1,6 +1,6 @@
 package io.dunlin.daemon.cni;
 
-/** A call that fails, with the number that the specification gives to the reason (section 5, "Error"). */
+/** A failed CNI call, with an error code from the CNI specification (section 5, "Error"). */
 final class CniException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -9,7 +9,7 @@ final class CniException extends Exception {
     static final int INVALID_CONFIGURATION = 7;
     static final int TRY_AGAIN_LATER = 11;
 
-    /** The first number that is a plugin's own. */
+    /** The interface is missing or differs from its attachment. Codes from 100 up are plugin-specific. */
     static final int NOT_AS_ATTACHED = 100;
 
     private final int code;

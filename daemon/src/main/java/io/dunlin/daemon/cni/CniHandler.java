@@ -14,10 +14,16 @@ import io.dunlin.node.reconcile.RejectedStateException;
 import java.io.IOException;
 import java.util.List;
 
-/** A call that the plugin passes on. The answer is what it prints: for a failure, one that begins with its code. */
+/**
+ * Handles the calls that the CNI plugin forwards to the node. The plugin prints the response as is; an error response
+ * starts with its code.
+ */
 record CniHandler(CniAttachments attachments) {
 
-    /** Returns the route. It takes unchecked JSON, because the CNI specification defines the fields and lets runtimes add more. */
+    /**
+     * Returns the control API route. It accepts unvalidated JSON, because the CNI specification defines the fields and
+     * lets runtimes add more.
+     */
     Route route() {
         return new Route("cni", Operation.Kind.COMMAND, json -> Response.of(printed(new CniCall(json))));
     }
@@ -53,22 +59,26 @@ record CniHandler(CniAttachments attachments) {
             case "CHECK" ->
                 InterfaceCheck.require(attachments.check(call.configuration(), call.container(), call.device()));
             case "GC" -> attachments.collect(call.configuration(), valid(call));
-            case "STATUS" -> {} // whoever answers is ready
+            case "STATUS" -> {} // a node that responds is ready
             default ->
                 throw new CniException(
                         CniException.INVALID_ENVIRONMENT,
-                        "CNI_COMMAND \"" + call.command() + "\": allowed are ADD, DEL, CHECK, GC, STATUS and VERSION");
+                        "unknown CNI_COMMAND \"" + call.command()
+                                + "\": expected one of ADD, DEL, CHECK, GC, STATUS, VERSION");
         }
         return JsonNodeFactory.instance.objectNode();
     }
 
-    /** A list that is missing is no empty one: by that, all containers would lose their network. */
+    /**
+     * Returns the attachments to keep. A missing list is an error, because treating it as empty would detach every
+     * container.
+     */
     private static List<Valid> valid(CniCall call) throws CniException {
         JsonNode valid = call.request().path("cni.dev/valid-attachments");
         if (!valid.isArray() && !valid.isNull()) { // libcni writes an empty list as null
             throw new CniException(
                     CniException.INVALID_CONFIGURATION,
-                    "\"cni.dev/valid-attachments\" is missing: a list, which may be empty");
+                    "\"cni.dev/valid-attachments\" is missing: expected a list, which may be empty");
         }
         return valid.valueStream()
                 .map(each -> new Valid(

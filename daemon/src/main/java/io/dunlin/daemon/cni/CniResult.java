@@ -10,16 +10,16 @@ import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
 
-/** What a runtime learns of an interface that it has asked for (section 5 of the specification, "Success"). */
+/** Builds the result of a CNI ADD call (section 5 of the specification, "Success"). */
 final class CniResult {
     private static final String LAST_WITH_IP_VERSIONS = "0.4.0";
 
     private CniResult() {}
 
     /**
-     * Appends the interface to the result of the earlier plugins.
+     * Appends the interface to the result of the preceding plugins.
      *
-     * @param spec with the addresses that it has got
+     * @param spec the endpoint, with its allocated addresses
      */
     static ObjectNode of(
             String version, JsonNode previous, CniAttachment attachment, EndpointSpec spec, OverlayNetwork network) {
@@ -28,7 +28,8 @@ final class CniResult {
         int index = interfaces.size();
         ObjectNode device = interfaces.addObject();
         device.put("name", attachment.device()).put("sandbox", attachment.namespace());
-        // The device has none of its own. This is the one that others on the underlay see, and Podman insists on one.
+        // A TUN device has no MAC address, but Podman requires one. Report the address that peers see inside VXLAN
+        // frames.
         spec.addresses().stream()
                 .findFirst()
                 .ifPresent(
@@ -43,7 +44,7 @@ final class CniResult {
         ArrayNode nameservers = copy(previous.path("dns"), dns, "nameservers");
         for (IpAddress address : spec.addresses()) {
             Cidr subnet = network.spec().subnetOf(address).orElseThrow();
-            String gateway = subnet.address(1).toString(); // where the node answers for names as well
+            String gateway = subnet.address(1).toString(); // also the address of the node's DNS server
             ObjectNode ip = addresses.addObject().put("address", address + "/" + subnet.prefix());
             ip.put("gateway", gateway).put("interface", index);
             if (version.compareTo(LAST_WITH_IP_VERSIONS) <= 0) {

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The host's container runtimes that ask by the CNI plugin.
+ * Integrates the node with container runtimes that use the CNI plugin.
  *
- * @param directory for what is to be found again when the node starts anew
+ * @param directory the directory for state that must survive a node restart
  */
 public record CniRuntimes(Path directory) implements Integration {
     private static final String STATE = "cni.json";
@@ -29,7 +29,7 @@ public record CniRuntimes(Path directory) implements Integration {
             attachments.restore(lines);
             return () -> List.of(new CniHandler(attachments).route());
         } catch (IOException e) {
-            throw new BadInput("containers' interfaces: " + file + ": " + OneLine.reason(e), e);
+            throw new BadInput("cannot load CNI state from " + file + ": " + OneLine.reason(e), e);
         }
     }
 }

@@ -12,14 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The containers' interfaces, in memory and in a file: a node that starts anew gives them back to containers that run on. One thread at a time. */
+/**
+ * Stores the CNI attachments in memory and in a file, so that a restarted node can restore the interfaces of running
+ * containers. Not thread-safe.
+ */
 final class CniState {
-    /** This number says how the file is written. A later program reads earlier ones too. */
+    /** The version of the file format. Later releases also read earlier versions. */
     private static final int VERSION = 1;
 
     private static final int LONGEST = 1 << 24;
 
-    /** Holds the mapper, which a node without containers then never loads. */
+    /** Holds the mapper lazily, so that a node without containers never loads it. */
     private static final class Json {
         static final JsonMapper MAPPER = new JsonMapper();
     }
@@ -27,18 +30,23 @@ final class CniState {
     private final Path path;
     private final List<CniAttachment> attachments = new ArrayList<>();
 
-    /** @throws IOException the file cannot be read, and why */
+    /**
+     * Loads the state file, if it exists.
+     *
+     * @throws IOException if the file cannot be read or has an unsupported version
+     */
     CniState(Path path) throws IOException {
         this.path = path;
         if (Files.notExists(path)) {
             return;
         }
         Optional<byte[]> kept = new PrivateFile(path, LONGEST).read();
-        JsonNode json = Json.MAPPER.readTree(kept.orElseThrow(() -> new IOException("it went while it was read")));
+        JsonNode json =
+                Json.MAPPER.readTree(kept.orElseThrow(() -> new IOException("the file was deleted while being read")));
         int version = json.path("version").asInt();
         if (version < 1 || version > VERSION) {
-            throw new IOException("it is of version " + version + ", and this program reads up to " + VERSION
-                    + ": run the later program, or remove the file and start the containers again");
+            throw new IOException("unsupported format version " + version + ": this release reads up to version "
+                    + VERSION + ": upgrade, or remove the file and restart the containers");
         }
         json.path("attachments").forEach(each -> attachments.add(CniAttachment.of(each)));
     }
@@ -47,7 +55,11 @@ final class CniState {
         return List.copyOf(attachments);
     }
 
-    /** @throws IOException the file cannot be written. The attachment is not kept then */
+    /**
+     * Adds an attachment and saves the file.
+     *
+     * @throws IOException if the file cannot be written, in which case the attachment is not added
+     */
     void add(CniAttachment attachment) throws IOException {
         attachments.add(attachment);
         try {
@@ -58,14 +70,19 @@ final class CniState {
         }
     }
 
-    /** @throws IOException the file cannot be written. The attachment is gone from it with the next change */
+    /**
+     * Removes an attachment and saves the file.
+     *
+     * @throws IOException if the file cannot be written, in which case the next successful save removes the attachment
+     *     from it
+     */
     void remove(CniAttachment attachment) throws IOException {
         if (attachments.remove(attachment)) {
             save();
         }
     }
 
-    /** The directory is made with the first container: most nodes have none. */
+    /** Writes the file. The directory is created on demand, because most nodes have no containers. */
     private void save() throws IOException {
         ObjectNode json = Json.MAPPER.createObjectNode().put("version", VERSION);
         ArrayNode all = json.putArray("attachments");

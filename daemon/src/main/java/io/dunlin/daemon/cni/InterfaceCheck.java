@@ -12,15 +12,20 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Checks a container's interface in the kernel. A socket can bind only to an address that an interface has, and connecting a UDP socket
- * looks up the route without sending a packet. An interface that is down has no routes.
+ * Verifies a container's interface in the kernel, using two socket calls. Binding succeeds only for an assigned
+ * address, and connecting a UDP socket looks up the route without sending a packet. An interface that is down has no
+ * routes.
  */
 final class InterfaceCheck {
     private static final int DISCARD_PORT = 9;
 
     private InterfaceCheck() {}
 
-    /** @throws CniException if the interface has lost an address or its route, or is down */
+    /**
+     * Checks the addresses and routes of an attachment.
+     *
+     * @throws CniException if the interface is down or has lost an address or route
+     */
     static void require(Attached attached) throws CniException {
         CniAttachment attachment = attached.attachment();
         Optional<String> fault;
@@ -58,7 +63,10 @@ final class InterfaceCheck {
         }
     }
 
-    /** Another interface's default route would choose a source address outside the subnet. */
+    /**
+     * Returns whether the subnet is routed through this interface. A default route through another interface would
+     * select a source address outside the subnet.
+     */
     private static boolean isConnected(Cidr subnet) throws IOException {
         try (var socket = DatagramChannel.open()) {
             socket.connect(new InetSocketAddress(subnet.address(1).toInetAddress(), DISCARD_PORT));

@@ -1,4 +1,7 @@
-/** What a node does for container runtimes that attach containers by the Container Network Interface (CNI 1.1). */
+/**
+ * The node's side of the Container Network Interface (CNI 1.1) plugin, through which container runtimes attach
+ * containers.
+ */
 @NullMarked
 package io.dunlin.daemon.cni;
 

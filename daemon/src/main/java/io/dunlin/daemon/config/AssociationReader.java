@@ -11,9 +11,15 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.function.LongSupplier;
 
-/** The {@code associations} of a node's file: security associations with peers whose keys a person turns, such as Linux's xfrm. */
+/**
+ * Reads the {@code associations} section of the configuration file: static IPsec security associations with peers whose
+ * keys are rotated manually, such as Linux xfrm peers.
+ */
 final class AssociationReader {
-    /** Numbers below the highest that may still come: more than peers that send by several threads are apart. */
+    /**
+     * The size of the anti-replay window, in packets. It exceeds the reordering caused by peers that send from several
+     * threads.
+     */
     private static final int WINDOW = 4032;
 
     private static final long MOST_WITHOUT_EXTENSION = 0xffff_ffffL;
@@ -23,7 +29,11 @@ final class AssociationReader {
 
     private AssociationReader() {}
 
-    /** @param random what IVs begin with, so that a key that is used again after a restart does not meet the same ones */
+    /**
+     * Reads the security associations and their key files.
+     *
+     * @param random the source of initial IVs, so that a key reused after a restart does not repeat an IV
+     */
     static SecurityAssociations read(MappingReader top, LongSupplier random, NamedFiles files) {
         var outbound = new ArrayList<Outbound>();
         var inbound = new ArrayList<Inbound>();
@@ -57,7 +67,7 @@ final class AssociationReader {
         long first = first(from);
         long last = extended ? Long.MAX_VALUE : MOST_WITHOUT_EXTENSION;
         long packets = from.optional("packets", "4294967295", text -> number(text, "number of packets"))
-                .orElse(Math.max(last - first + 1, 1)); // a first beyond the last is refused below
+                .orElse(Math.max(last - first + 1, 1)); // an out-of-range first sequence number is rejected below
         var spi = from.required("spi", "0x1001", AssociationReader::spi);
         var key = from.required("keyFile", "/etc/dunlin/out.key", file -> SaKeyFile.read(files.secret(file)));
         return new OutboundSa(spi, key, extended, first, packets, random.getAsLong());
@@ -78,10 +88,11 @@ final class AssociationReader {
         try {
             value = Long.decode(text);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("\"" + text + "\" is no SPI: a number, like " + SPI, e);
+            throw new IllegalArgumentException(
+                    "\"" + text + "\" is not a valid SPI: expected a number such as " + SPI, e);
         }
         if (value < 0 || value > 0xffff_ffffL) {
-            throw new IllegalArgumentException("SPI " + text + ": allowed are 256 to 4294967295");
+            throw new IllegalArgumentException("invalid SPI " + text + ": expected 256 to 4294967295");
         }
         return new Spi((int) value);
     }
@@ -95,7 +106,7 @@ final class AssociationReader {
         try {
             return Long.decode(text);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("\"" + text + "\" is no " + what + " (like 4294967295)", e);
+            throw new IllegalArgumentException("\"" + text + "\" is not a valid " + what + " (e.g. 4294967295)", e);
         }
     }
 }

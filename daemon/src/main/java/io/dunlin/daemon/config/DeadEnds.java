@@ -15,11 +15,14 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Finds the parts of a plan with which a node starts, but which can never work: it would wait for them forever. {@code run --check} and commands
- * refuse them. {@code run} only warns, because the rest of such a file worked in earlier releases, and an upgrade must not stop that node.
+ * Finds settings that allow a node to start but can never take effect, so that the node would wait for them forever.
+ * {@code run --check} and the commands reject such settings. {@code run} only warns, because the rest of such a file
+ * worked in earlier releases, and an upgrade must not stop the node.
  */
 public final class DeadEnds {
-    /** The subnet's own address, the gateway and the broadcast address. */
+    /**
+     * The number of reserved addresses in an IPv4 subnet: the network address, the gateway and the broadcast address.
+     */
     private static final int RESERVED_IPV4 = 3;
 
     private final NodePlan plan;
@@ -29,7 +32,7 @@ public final class DeadEnds {
         this.plan = plan;
     }
 
-    /** Returns one line for each dead end in a node's file. */
+    /** Returns one message for each unsatisfiable setting in a configuration file. */
     public static List<String> ofFile(NodePlan plan) {
         var check = new DeadEnds(plan);
         check.gossip();
@@ -38,7 +41,10 @@ public final class DeadEnds {
         return check.found;
     }
 
-    /** Returns those in the networks of a running node. A full subnet is none there, since a later command can free an address. */
+    /**
+     * Returns one message for each unsatisfiable setting in the networks of a running node. A full subnet is not
+     * reported, because a later command can release an address.
+     */
     public static List<String> ofNetworks(NodePlan plan) {
         var check = new DeadEnds(plan);
         plan.networks().forEach(check::network);
@@ -53,8 +59,7 @@ public final class DeadEnds {
         HostPort advertise = gossip.advertise();
         InetAddress advertised = advertise == null ? null : advertise.address().getAddress();
         if (advertised != null && (advertised.isAnyLocalAddress() || advertised.isMulticastAddress())) {
-            found.add(
-                    plan.place() + "gossip cannot be reached at " + advertise + ": advertise the address of one host");
+            found.add(plan.place() + "gossip cannot be reached at " + advertise + ": advertise a unicast address");
         }
         InetAddress listens = gossip.listen().address().getAddress();
         if (listens != null && listens.isMulticastAddress()) {
@@ -73,7 +78,10 @@ public final class DeadEnds {
         network.ports().forEach(this::port);
     }
 
-    /** A subnet that the allocator refuses, such as a link-local one, still works with static addresses unless hosts treat it specially. */
+    /**
+     * Checks a subnet. One that the allocator rejects, such as a link-local subnet, still works with static addresses
+     * unless it is a multicast or loopback range.
+     */
     private void subnet(DesiredNetwork network, Cidr subnet) {
         InetAddress base = subnet.base().toInetAddress();
         boolean needsAllocator = network.endpoints().stream()
@@ -91,7 +99,7 @@ public final class DeadEnds {
     private void endpoint(DesiredNetwork network, DesiredNetwork.Endpoint endpoint) {
         String whose = endpoint.place() + "endpoint \"" + endpoint.name() + "\": ";
         if (endpoint.spec().device().equals("lo")) {
-            found.add(whose + "every namespace has a device lo already: choose another name");
+            found.add(whose + "device lo already exists in every namespace: choose another name");
         }
         var routes = new HashSet<Cidr>();
         for (Cidr route : endpoint.spec().routes()) {
@@ -129,7 +137,7 @@ public final class DeadEnds {
                 long usable = (1L << (subnet.base().bits() - subnet.prefix())) - RESERVED_IPV4;
                 if (needed > usable) {
                     found.add(network.place() + "network \"" + network.name() + "\" needs " + needed
-                            + " addresses, and subnet " + subnet + " has " + usable + ": choose a larger one");
+                            + " addresses, but subnet " + subnet + " has " + usable + ": choose a larger one");
                 }
             }
         }

@@ -3,7 +3,7 @@ package io.dunlin.daemon.config;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.vxlan.wire.Cidr;
 
-/** Reads {@code gateway} of a node's file: what workloads may reach beyond the overlay. */
+/** Reads the {@code gateway} section of the configuration file: the external destinations that workloads may reach. */
 final class GatewayReader {
     private GatewayReader() {}
 

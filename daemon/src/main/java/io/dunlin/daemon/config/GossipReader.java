@@ -10,9 +10,9 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.function.Function;
 
-/** The {@code gossip} of a node's file. */
+/** Reads the {@code gossip} section of the configuration file. */
 final class GossipReader {
-    /** As they are written; a host that resolves to one is found at start. */
+    /** The wildcard addresses as literals. A host name that resolves to a wildcard address is detected at startup. */
     private static final List<String> UNSPECIFIED = List.of("0.0.0.0", "::");
 
     private GossipReader() {}
@@ -32,8 +32,9 @@ final class GossipReader {
                 .orElseGet(() -> new HostPort(dataPath.toString(), GossipConfig.DEFAULT_PORT));
         var advertise = from.optional("advertise", "203.0.113.1:7946", text -> TypedAddress.parse(text, 0));
         if (advertise.isEmpty() && UNSPECIFIED.contains(listen.host())) {
-            throw new BadInput(from.place() + "it listens on all addresses (" + listen
-                    + "): give the one others reach it by as \"advertise\" (like advertise: " + dataPath + ")");
+            throw new BadInput(from.place() + "the listen address is a wildcard (" + listen
+                    + "): set \"advertise\" to the address that other nodes should use (e.g. advertise: " + dataPath
+                    + ")");
         }
         var join = from.each("join", "192.168.39.2:7946", text -> TypedAddress.parse(text, GossipConfig.DEFAULT_PORT));
         var keys = from.optional("keyFile", "/etc/dunlin/cluster.keys", file -> KeyFile.read(files.secret(file)));
@@ -67,7 +68,8 @@ final class GossipReader {
             case "wan" -> Profile.wan();
             case "local" -> Profile.local();
             default ->
-                throw new IllegalArgumentException("\"" + text + "\" is no profile: allowed are lan, wan, local");
+                throw new IllegalArgumentException(
+                        "\"" + text + "\" is not a valid profile: expected one of lan, wan, local");
         };
     }
 }

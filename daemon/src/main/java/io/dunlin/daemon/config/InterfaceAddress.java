@@ -8,18 +8,24 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The address that an interface of this host has just now: a node's file may name the interface, where DHCP or an administrator gives it others. */
+/**
+ * Looks up the current address of a network interface. The configuration file may name an interface instead of an
+ * address, for hosts whose address is changed by DHCP or an administrator.
+ */
 public final class InterfaceAddress {
     private InterfaceAddress() {}
 
-    /** Whether a text is the name of an interface, and no address, neither a right one nor a mistyped one. */
+    /** Returns whether a string looks like an interface name rather than an address, valid or mistyped. */
     public static boolean isName(String text) {
-        // Linux allows 15 bytes without blanks, colons and slashes (dev_valid_name in net/core/dev.c).
-        // A name with a dot is a VLAN's, such as eth0.100, or else a host's.
+        // Linux allows 15 bytes without white space, colons or slashes (dev_valid_name in net/core/dev.c). A name with
+        // a dot is either a VLAN interface, such as eth0.100, or a host name.
         return text.length() <= 15 && text.matches("[A-Za-z][^\\s/:.]*(\\.\\d+)?");
     }
 
-    /** An IPv4 address before one of IPv6, and none that is only good on its link; empty if it has none, or there is no such interface. */
+    /**
+     * Returns an address of the interface, preferring IPv4 to IPv6 and skipping link-local addresses. Returns empty if
+     * the interface does not exist or has no such address.
+     */
     public static Optional<IpAddress> find(String name) {
         return addresses(name)
                 .filter(address -> !address.isLinkLocalAddress())
@@ -28,16 +34,16 @@ public final class InterfaceAddress {
                         .thenComparing(IpAddress::toString));
     }
 
-    /** Whether the interface still has it. */
+    /** Returns whether the address is still assigned to the interface. */
     public static boolean has(String name, IpAddress address) {
         return addresses(name).anyMatch(address.toInetAddress()::equals);
     }
 
-    /** As {@link #find}; what is missing is the fault of the file that names the interface. */
+    /** Returns the same address as {@link #find}, but reports a missing one as a configuration error. */
     static IpAddress require(String name) {
         return find(name)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "interface \"" + name + "\" has no address on this host: 'ip address' lists those there are"));
+                .orElseThrow(() -> new IllegalArgumentException("interface \"" + name
+                        + "\" has no address on this host: 'ip address' lists the available interfaces"));
     }
 
     private static Stream<InetAddress> addresses(String name) {

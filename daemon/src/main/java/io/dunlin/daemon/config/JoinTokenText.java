@@ -12,29 +12,30 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Reads join tokens from files and pipes, so that they appear in no list of processes. Encodings and comments are those of key files. The token may
- * stand among other text: in quotes, after a variable's name, or in the whole output of {@code swarm join-token}.
+ * Reads a join token from a file or pipe, so that it does not appear in the process list. Encodings and comments are
+ * handled as in key files. The token may be surrounded by other text: quotes, a variable assignment, or the complete
+ * output of {@code swarm join-token}.
  */
 public final class JoinTokenText {
     private static final int MAX_BYTES = 4096;
     private static final Path STANDARD_INPUT = Path.of("-");
 
-    /** Wider than a valid token, so that a damaged one is refused as a whole and not cut to fit. */
+    /** Matches more than valid tokens, so that a corrupt token is rejected instead of truncated. */
     private static final Pattern TOKEN = Pattern.compile("SWMTKN-[0-9A-Za-z-]*");
 
     private JoinTokenText() {}
 
     /**
-     * Finds the token in a file, without checking its form. No message repeats anything of the file.
+     * Extracts the token from a file without validating its format. Error messages never include the file's contents.
      *
-     * @param file {@code -} for standard input
-     * @throws BadInput if the file cannot be read, or does not have exactly one token
+     * @param file the file to read, or {@code -} for standard input
+     * @throws BadInput if the file cannot be read or does not contain exactly one token
      */
     public static String read(Path file) {
         String source = file.equals(STANDARD_INPUT) ? "standard input" : "token file " + file;
         byte[] bytes = bytes(file);
         if (bytes.length > MAX_BYTES) {
-            throw new BadInput(source + " has more than " + MAX_BYTES + " bytes: it should hold one join token");
+            throw new BadInput(source + " is larger than " + MAX_BYTES + " bytes: it should contain one join token");
         }
         List<String> tokens = PlainText.decode(bytes, line -> source + ", line " + line + ": ")
                 .toString()
@@ -44,11 +45,12 @@ public final class JoinTokenText {
                 .distinct()
                 .toList();
         if (tokens.isEmpty()) {
-            throw new BadInput("invalid join token: " + source
-                    + " has none. One begins with SWMTKN-1-, and \"swarm join-token worker\" prints it on a manager");
+            throw new BadInput(
+                    "invalid join token: " + source
+                            + " contains none. A token starts with SWMTKN-1-; run \"swarm join-token worker\" on a manager to print it");
         }
         if (tokens.size() > 1) {
-            throw new BadInput(source + " has " + tokens.size() + " different join tokens: keep one");
+            throw new BadInput(source + " contains " + tokens.size() + " different join tokens: keep one");
         }
         return tokens.getFirst();
     }

@@ -8,8 +8,9 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A file of keys: base64 of 16, 24 or 32 bytes, one a line, the primary first; empty lines and those that begin with {@code #} are passed
- * over. Nobody but its owner may have any right to it. What is in it is never printed.
+ * Reads a gossip key file: one base64-encoded key of 16, 24 or 32 bytes per line, with the primary key first. Blank
+ * lines and lines that start with {@code #} are ignored. Only the owner may have access to the file. Its contents are
+ * never printed.
  */
 public final class KeyFile {
     private static final int MOST_BYTES = 4096;
@@ -17,15 +18,15 @@ public final class KeyFile {
     private KeyFile() {}
 
     /**
-     * The keys in it.
+     * Returns the keys in the file.
      *
-     * @throws BadInput if it cannot be read, others may read it, or it is not as it should be
+     * @throws BadInput if the file cannot be read, is accessible to other users, or is malformed
      */
     public static KeyRing read(Path file) {
-        byte[] bytes = SecretFile.read(file, MOST_BYTES, "head -c 32 /dev/urandom | base64 makes a key");
+        byte[] bytes = SecretFile.read(file, MOST_BYTES, "generate a key with head -c 32 /dev/urandom | base64");
         if (bytes.length > MOST_BYTES) {
-            throw new BadInput(
-                    "key file " + file + " is too long: allowed are " + MOST_BYTES + " bytes, and a key takes 44");
+            throw new BadInput("key file " + file + " is too long: the limit is " + MOST_BYTES
+                    + " bytes, and one key needs at most 44");
         }
         List<String> lines = PlainText.decode(bytes, line -> "key file " + file + ", line " + line + ": ")
                 .toString()
@@ -39,8 +40,8 @@ public final class KeyFile {
             }
         }
         if (keys.isEmpty()) {
-            throw new BadInput(
-                    "key file " + file + " has no key: write base64 of 16, 24 or 32 bytes into it, one key a line");
+            throw new BadInput("key file " + file
+                    + " contains no key: add base64-encoded keys of 16, 24 or 32 bytes, one per line");
         }
         SecretFile.checkRights(file);
         try {
@@ -51,9 +52,9 @@ public final class KeyFile {
     }
 
     /**
-     * A key as people write it.
+     * Decodes a base64-encoded key.
      *
-     * @param what where it stands; in the message, as the key itself is not
+     * @param what the origin of the key, which error messages show instead of the key itself
      */
     public static byte[] key(String what, String base64) {
         byte[] key;
@@ -61,10 +62,12 @@ public final class KeyFile {
             key = Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
             throw new BadInput(
-                    what + ": not base64: a key is base64 of 16, 24 or 32 bytes"); // the cause would show some of it
+                    what + ": invalid base64: expected a base64-encoded key of 16, 24 or 32 bytes"); // the cause
+            // would show
+            // some of it
         }
         if (!KeyRing.isKeyLength(key.length)) {
-            throw new BadInput(what + ": base64 of " + key.length + " bytes: a key has 16, 24 or 32");
+            throw new BadInput(what + ": invalid key length of " + key.length + " bytes: expected 16, 24 or 32");
         }
         return key;
     }

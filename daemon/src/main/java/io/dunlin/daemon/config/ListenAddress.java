@@ -3,14 +3,18 @@ package io.dunlin.daemon.config;
 import io.dunlin.gossip.transport.HostPort;
 import java.net.InetAddress;
 
-/** Where a program listens, as people write it: {@code HOST:PORT}, or a port alone, which is one of the loopback: nobody else gets at it then. */
+/**
+ * Parses a listen address: {@code HOST:PORT}, or just a port. A bare port binds to the loopback interface, so other
+ * hosts cannot reach it.
+ */
 public final class ListenAddress {
     private ListenAddress() {}
 
     /**
-     * Reads it.
+     * Parses {@code HOST:PORT} or {@code PORT}.
      *
-     * @throws IllegalArgumentException if it is neither; says what was given and what is allowed
+     * @throws IllegalArgumentException if the string has neither form; the message shows the value and the expected
+     *     form
      */
     public static HostPort parse(String text) {
         if (text.matches("\\d{1,5}")) {
@@ -19,8 +23,8 @@ public final class ListenAddress {
         var address = TypedAddress.parse(text, 0);
         boolean isIpv6 = address.host().contains(":");
         if (address.port() == 0 && !text.endsWith(isIpv6 ? "]:0" : ":0")) {
-            throw new IllegalArgumentException(
-                    "\"" + text + "\": the port is missing, as in " + (isIpv6 ? "[::1]:9464" : "127.0.0.1:9464"));
+            throw new IllegalArgumentException("\"" + text + "\": the port is missing: expected an address such as "
+                    + (isIpv6 ? "[::1]:9464" : "127.0.0.1:9464"));
         }
         return address;
     }

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds two listeners of one node that would bind the same port, which a start reports only as "Address already in use". */
+/**
+ * Detects two listeners of one node that would bind the same port. At startup, such a conflict would be reported only
+ * as "Address already in use".
+ */
 public final class ListenerCheck {
     private record Listener(String name, HostPort address) {
         boolean collidesWith(Listener other) {
@@ -29,10 +32,10 @@ public final class ListenerCheck {
     private ListenerCheck() {}
 
     /**
-     * Checks the listeners of a node.
+     * Checks that no two listeners of a node use the same address and port.
      *
-     * @param plan empty for a node without a file
-     * @throws BadInput naming the two that collide
+     * @param plan the node's configuration, or empty if it has no configuration file
+     * @throws BadInput if two listeners conflict; the message names both
      */
     public static void check(Optional<HostPort> metrics, Optional<HostPort> ui, Optional<NodePlan> plan) {
         var tcp = new ArrayList<Listener>();
@@ -55,7 +58,7 @@ public final class ListenerCheck {
             for (Listener other : listeners.subList(0, i)) {
                 if (one.collidesWith(other)) {
                     throw new BadInput(other.name() + " and " + one.name() + " both listen on " + protocol + " port "
-                            + one.address().port() + ": give each its own");
+                            + one.address().port() + ": use a different port for each");
                 }
             }
         }

@@ -9,16 +9,21 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 
-/** Takes the values out of one mapping; whatever is wrong with them is a {@link BadInput} that says where it stands. */
+/**
+ * Reads typed values from one YAML mapping. An invalid value is reported as a {@link BadInput} with its file, line and
+ * key.
+ */
 final class MappingReader {
     private final String file;
     private final String path;
     private final YamlNode.Mapping mapping;
 
     /**
-     * @param path where the mapping stands in the document: empty at the top, else like {@code networks[0].}
-     * @param allowed every key that may be there
-     * @throws BadInput there is another
+     * Creates a reader and rejects unknown keys.
+     *
+     * @param path the path of the mapping in the document, such as {@code networks[0].}; empty for the top level
+     * @param allowed the keys that the mapping may contain
+     * @throws BadInput if the mapping contains any other key
      */
     MappingReader(String file, String path, YamlNode.Mapping mapping, String... allowed) {
         this.file = file;
@@ -31,12 +36,12 @@ final class MappingReader {
                         .map(word -> ": did you mean \"" + word + "\"?")
                         .orElse(":");
                 throw new BadInput(file + ":" + entry.line() + ": unknown key \"" + path + key + "\"" + meant
-                        + " allowed here: " + String.join(", ", known));
+                        + " valid keys: " + String.join(", ", known));
             }
         });
     }
 
-    /** Where the mapping stands, to begin a message with. */
+    /** Returns the location of the mapping, as a prefix for error messages. */
     String place() {
         return place(mapping.line(), path.isEmpty() ? "" : path.substring(0, path.length() - 1));
     }
@@ -45,14 +50,17 @@ final class MappingReader {
         return mapping.entries().containsKey(key);
     }
 
-    /** The value of {@code key}, which must be there, read by {@code parse}, whose {@link IllegalArgumentException} gets its place. */
+    /**
+     * Returns the parsed value of a required key. An {@link IllegalArgumentException} from {@code parse} is rethrown
+     * with the value's location.
+     */
     <T> T required(String key, String like, Function<String, T> parse) {
         return optional(key, like, parse)
                 .orElseThrow(
-                        () -> new BadInput(place() + "\"" + key + "\" is missing (like " + key + ": " + like + ")"));
+                        () -> new BadInput(place() + "\"" + key + "\" is missing (e.g. " + key + ": " + like + ")"));
     }
 
-    /** The name that {@code key} gives to a node, network or whatever {@code kind} says; it must be there. */
+    /** Returns the value of a required key, validated as the name of a {@code kind} such as a node or network. */
     String name(String key, String kind, String like) {
         return required(key, like, text -> {
             LegalName.check(kind, text);
@@ -65,13 +73,16 @@ final class MappingReader {
         return entry == null ? Optional.empty() : Optional.of(parsed(path + key, entry.value(), like, parse));
     }
 
-    /** The whole number of {@code key}, or {@code otherwise} where the key is not there. */
+    /** Returns the integer value of {@code key}, or {@code otherwise} if the key is absent. */
     int whole(String key, int like, int otherwise) {
         var entry = mapping.entries().get(key);
         return entry == null ? otherwise : whole(key, entry.value(), like);
     }
 
-    /** As {@link #whole(String, int, int)}; an {@link IllegalArgumentException} of {@code check} gets the number's place. */
+    /**
+     * Returns the same value as {@link #whole(String, int, int)}, after validating it. An
+     * {@link IllegalArgumentException} from {@code check} is rethrown with the value's location.
+     */
     int whole(String key, int like, int otherwise, IntConsumer check) {
         int number = whole(key, like, otherwise);
         var entry = mapping.entries().get(key);
@@ -93,12 +104,12 @@ final class MappingReader {
         }
         throw new BadInput(place(value.line(), path + key) + value.kind()
                 + (value instanceof YamlNode.Scalar scalar && scalar.text().matches("\\d+") && !scalar.whole()
-                        ? " is text, as it stands in quotes"
-                        : " is not a whole number")
-                + " (like " + key + ": " + like + ")");
+                        ? " is a string because it is quoted"
+                        : " is not an integer")
+                + " (e.g. " + key + ": " + like + ")");
     }
 
-    /** The values of the list {@code key}, each read by {@code parse}; empty where the key is not there. */
+    /** Returns the parsed items of the list under {@code key}, or an empty list if the key is absent. */
     <T> List<T> each(String key, String like, Function<String, T> parse) {
         var values = new ArrayList<T>();
         var items = items(key, "[" + like + "]");
@@ -108,16 +119,16 @@ final class MappingReader {
         return values;
     }
 
-    /** The mapping that {@code key} has as its value, which must be there. */
+    /** Returns a reader for the required mapping under {@code key}. */
     MappingReader mapping(String key, String like, String... allowed) {
         var entry = mapping.entries().get(key);
         if (entry == null) {
-            throw new BadInput(place() + "\"" + key + "\" is missing (like " + key + ": " + like + ")");
+            throw new BadInput(place() + "\"" + key + "\" is missing (e.g. " + key + ": " + like + ")");
         }
         return nested(path + key, entry.value(), like, allowed);
     }
 
-    /** The mappings in the list {@code key}; empty where the key is not there. */
+    /** Returns a reader for each mapping in the list under {@code key}, or an empty list if the key is absent. */
     List<MappingReader> mappings(String key, String like, String... allowed) {
         var readers = new ArrayList<MappingReader>();
         var items = items(key, "[" + like + "]");
@@ -129,7 +140,7 @@ final class MappingReader {
 
     private MappingReader nested(String where, YamlNode value, String like, String... allowed) {
         if (!(value instanceof YamlNode.Mapping nested)) {
-            throw new BadInput(place(value.line(), where) + value.kind() + " is not a mapping (like " + like + ")");
+            throw new BadInput(place(value.line(), where) + value.kind() + " is not a mapping (e.g. " + like + ")");
         }
         return new MappingReader(file, where + ".", nested, allowed);
     }
@@ -140,7 +151,7 @@ final class MappingReader {
             return List.of();
         }
         if (!(entry.value() instanceof YamlNode.Sequence sequence)) {
-            throw new BadInput(place(entry.line(), path + key) + entry.value().kind() + " is not a list (like " + key
+            throw new BadInput(place(entry.line(), path + key) + entry.value().kind() + " is not a list (e.g. " + key
                     + ": " + like + ")");
         }
         return sequence.items();
@@ -149,7 +160,7 @@ final class MappingReader {
     private <T> T parsed(String where, YamlNode value, String like, Function<String, T> parse) {
         if (!(value instanceof YamlNode.Scalar scalar)) {
             throw new BadInput(
-                    place(value.line(), where) + value.kind() + " is not a single value (like " + like + ")");
+                    place(value.line(), where) + value.kind() + " is not a single value (e.g. " + like + ")");
         }
         try {
             return parse.apply(scalar.text());

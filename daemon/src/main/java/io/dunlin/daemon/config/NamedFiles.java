@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the files that a node's file names. A relative path begins at the directory of the node's file, so that the node finds the same files
- * wherever it is started.
+ * Resolves the paths in a configuration file. Relative paths are resolved against the directory of that file, so they
+ * do not depend on where the node is started.
  *
- * <p>The first release looked in the working directory. Files that lie there are still found, and a note says where they belong.
+ * <p>Version 0.1.0 resolved them against the working directory. Files there are still found, with a warning that says
+ * where to move them.
  */
 final class NamedFiles {
     private final String nodeFile;
@@ -30,31 +31,34 @@ final class NamedFiles {
         Path working = Path.of("").toAbsolutePath();
         Path file = working.resolve(nodeFile).normalize();
         Path directory = file.getParent();
-        // A file that comes through a pipe, as in --config <(make-config), has no directory of its own.
+        // A piped file, as in --config <(make-config), has no directory to resolve against.
         boolean isPiped = file.startsWith("/dev") || file.startsWith("/proc");
         return new NamedFiles(nodeFile, directory == null || isPiped ? working : directory, working);
     }
 
-    /** Returns the place of a file that the node makes at each start. */
+    /** Resolves the path of a file that the node creates at every start. */
     Path made(String path) {
         return beside.resolve(path);
     }
 
-    /** Returns the place of a file that somebody else has made. */
+    /** Resolves the path of an existing file that the user provides. */
     Path given(String path) {
         Path today = beside.resolve(path);
         Path before = working.resolve(path);
         return Files.exists(today) || !Files.exists(before) ? today : noted(path, before, today);
     }
 
-    /** The same for one with a key. A note says so if it belongs to somebody who should not have it. */
+    /** Resolves the path of a key file, and records a warning if an unexpected user owns it. */
     Path secret(String path) {
         Path file = given(path);
         SecretFile.warning(file).ifPresent(notes::add);
         return file;
     }
 
-    /** Returns the place of a file that the node keeps its state in. Where there are two, the one that was written last has it. */
+    /**
+     * Resolves the path of a state file. If the file exists in both directories, the more recently modified one is
+     * used.
+     */
     Path kept(String path) {
         Path today = beside.resolve(path);
         Path before = working.resolve(path);
@@ -65,17 +69,17 @@ final class NamedFiles {
                             || Files.getLastModifiedTime(before).compareTo(Files.getLastModifiedTime(today)) > 0);
             return isBefore ? noted(path, before, today) : today;
         } catch (IOException e) {
-            throw new BadInput("cannot look for " + path + ": " + OneLine.reason(e), e);
+            throw new BadInput("cannot access " + path + ": " + OneLine.reason(e), e);
         }
     }
 
     private Path noted(String path, Path before, Path today) {
-        notes.add(nodeFile + ": \"" + path + "\" is " + before + ", in the working directory. Move it to " + today
-                + ": relative paths begin at the node's file");
+        notes.add(nodeFile + ": \"" + path + "\" resolved to " + before + ", in the working directory. Move it to "
+                + today + ": relative paths are resolved against the directory of the configuration file");
         return before;
     }
 
-    /** Returns a line for each file that was found in the working directory, or is somebody else's. */
+    /** Returns a warning for each file that was found in the working directory or is owned by an unexpected user. */
     List<String> notes() {
         return List.copyOf(notes);
     }

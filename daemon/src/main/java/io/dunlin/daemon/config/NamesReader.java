@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How a node answers for names: {@code names} of its file, and servers as people write them. */
+/**
+ * Reads the DNS settings: the {@code names} section of the configuration file, and the addresses of upstream servers.
+ */
 public final class NamesReader {
     private static final int DNS_PORT = 53;
 
@@ -34,7 +36,7 @@ public final class NamesReader {
                 from.optional("namespaceFiles", "true", NodeFile::yesOrNo).orElse(true);
         if (timeout.isPresent() && !hasServers) {
             throw new BadInput(
-                    from.place() + "\"timeout\" is that of \"upstream\": give both (like upstream: [192.0.2.53])");
+                    from.place() + "\"timeout\" requires \"upstream\": set both (e.g. upstream: [192.0.2.53])");
         }
         try {
             NamesConfig names = hasServers ? upstream(servers, timeout.orElse(null)) : NamesConfig.DEFAULT;
@@ -52,25 +54,28 @@ public final class NamesReader {
 
     private static int wholeSeconds(Duration time) {
         if (!time.equals(Duration.ofSeconds(time.toSeconds())) || time.toSeconds() > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("time to live of " + time + ": allowed are whole seconds, up to a week");
+            throw new IllegalArgumentException("invalid TTL " + time + ": expected whole seconds, up to one week");
         }
         return (int) time.toSeconds();
     }
 
     /**
-     * Reads an address with or without a port.
+     * Parses the address of a DNS server, with an optional port.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the string is not a valid address
      */
     public static InetSocketAddress server(String text) {
         HostPort server = TypedAddress.parse(text, DNS_PORT);
         if (server.port() == 0) {
-            throw new IllegalArgumentException("\"" + text + "\": port 0: allowed are 1 to 65535");
+            throw new IllegalArgumentException("\"" + text + "\": invalid port 0: expected 1 to 65535");
         }
         return new InetSocketAddress(address(server.host()), server.port());
     }
 
-    /** A link-local address is only good with its interface, as in {@code fe80::1%eth0} (RFC 4007 section 11). */
+    /**
+     * Parses an IP address. A link-local address needs its interface as the zone, as in {@code fe80::1%eth0} (RFC 4007
+     * section 11).
+     */
     private static InetAddress address(String text) {
         int percent = text.indexOf('%');
         if (percent < 0) {
@@ -82,11 +87,11 @@ public final class NamesReader {
             NetworkInterface found = NetworkInterface.getByName(device);
             if (!(address instanceof Inet6Address) || !address.isLinkLocalAddress()) {
                 throw new IllegalArgumentException(
-                        "\"" + text + "\": only link-local addresses have an interface, as in fe80::1%eth0");
+                        "\"" + text + "\": only link-local addresses can specify an interface, as in fe80::1%eth0");
             }
             if (found == null) {
                 throw new IllegalArgumentException("\"" + text + "\": this host has no interface " + device
-                        + " (ip address lists those there are)");
+                        + " (ip address lists the available interfaces)");
             }
             return Inet6Address.getByAddress(null, address.getAddress(), found.getIndex());
         } catch (IOException e) {

@@ -32,11 +32,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The YAML file that describes a node: its keys, and what is made of them. */
+/** Parses a node's YAML configuration file into a {@link NodePlan}. */
 public final class NodeFile {
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** The rotation adds it to the current time in milliseconds, which must not overflow. */
+    /**
+     * The maximum key rotation interval. It is added to the current time in milliseconds, and the sum must not
+     * overflow.
+     */
     private static final Duration MAX_KEY_INTERVAL = Duration.ofMillis(Long.MAX_VALUE / 2);
 
     private final String file;
@@ -50,28 +53,28 @@ public final class NodeFile {
     }
 
     /**
-     * Reads and checks a node's file. Nothing but the file is looked at, and the files that it names.
+     * Reads and validates a configuration file and the files it refers to, without changing anything on the host.
      *
-     * @throws BadInput the file cannot be read, or anything in it is wrong
+     * @throws BadInput if the file cannot be read or is invalid
      */
     public static NodePlan read(Path path) {
         return read(path, InterfaceAddress::require);
     }
 
     /**
-     * The same.
+     * Reads and validates a configuration file, using the given lookup for interface addresses.
      *
-     * @param interfaces finds the address of an interface that the file names in place of the data path's
+     * @param interfaces returns the address of an interface that the file names as the data-path address
      */
     public static NodePlan read(Path path, Function<String, IpAddress> interfaces) {
         return parse(path.toString(), text(path), interfaces);
     }
 
     /**
-     * Whether the file has nothing but comments, as the one that an installation begins with: then it describes no node. One without a word may
-     * have lost them in a crash, and is refused like any that is wrong.
+     * Returns whether the file contains only comments, like the one that the package installs, and so configures no
+     * node. Returns false for an empty file, which may have been truncated by a crash and must be rejected as invalid.
      *
-     * @throws BadInput the file cannot be read
+     * @throws BadInput if the file cannot be read
      */
     public static boolean isCommentAlone(Path path) {
         List<String> lines = text(path)
@@ -82,7 +85,7 @@ public final class NodeFile {
         return !lines.isEmpty() && lines.stream().allMatch(line -> line.startsWith("#"));
     }
 
-    /** As {@link #read}, from its text. */
+    /** Parses and validates the text of a configuration file, as {@link #read} does. */
     public static NodePlan parse(String file, String text) {
         return parse(file, text, InterfaceAddress::require);
     }
@@ -93,13 +96,11 @@ public final class NodeFile {
         return plan;
     }
 
-    /** A file with every key there is, each explained: what {@code overlay-node run --help} shows. */
+    /** Returns the commented example file that {@code overlay-node run --help} shows. It contains every key. */
     public static String reference() {
         try (var in = NodeFile.class.getResourceAsStream("node.yaml")) {
             return new String(
-                    Objects.requireNonNull(in, "node.yaml is missing in the program")
-                            .readAllBytes(),
-                    StandardCharsets.UTF_8);
+                    Objects.requireNonNull(in, "resource node.yaml is missing").readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -108,7 +109,7 @@ public final class NodeFile {
     private static String text(Path path) {
         byte[] bytes;
         if (Files.isDirectory(path)) {
-            throw new BadInput(path + " is a directory: --config takes a node's file");
+            throw new BadInput(path + " is a directory: --config expects a configuration file");
         }
         try (var in = Files.newInputStream(path)) {
             bytes = in.readNBytes(YamlReader.MAX_BYTES + 1);
@@ -116,11 +117,12 @@ public final class NodeFile {
             throw new BadInput(
                     Files.exists(path)
                             ? "cannot read " + path + ": " + OneLine.reason(e)
-                            : path + ": no such file (overlay-node run --help shows one to start from)",
+                            : path + ": no such file (overlay-node run --help shows an example)",
                     e);
         }
         if (bytes.length > YamlReader.MAX_BYTES) {
-            throw new BadInput(path + " is larger than the " + YamlReader.MAX_BYTES + " bytes a node's file may have");
+            throw new BadInput(
+                    path + " is larger than " + YamlReader.MAX_BYTES + " bytes, the limit for a configuration file");
         }
         return PlainText.decode(bytes, line -> path + ":" + line + ": ").toString();
     }
@@ -199,8 +201,9 @@ public final class NodeFile {
                 .map(this::network)
                 .toList();
         Optional<Path> control = top.optional("control", "/run/dunlin/host1.sock", files::made);
-        var _ = top.optional("metrics", "127.0.0.1:9464", ListenAddress::parse); // NodePlan.metrics
-        var _ = top.optional("ui", "127.0.0.1:8642", ListenAddress::parse); // NodePlan.ui
+        // validation only; see NodePlan.metrics
+        var _ = top.optional("metrics", "127.0.0.1:9464", ListenAddress::parse);
+        var _ = top.optional("ui", "127.0.0.1:8642", ListenAddress::parse); // validation only; see NodePlan.ui
         var associations = AssociationReader.read(top, RANDOM::nextLong, files);
         Optional<Path> docker = top.optional("docker", "true", NodeFile::docker).flatMap(Function.identity());
         return new NodePlan(
@@ -221,8 +224,8 @@ public final class NodeFile {
         }
         var from = top.mapping("keys", "{every: 12h}", "every", "ringFile");
         if (gossip == null || gossip.keyRing() == null) {
-            throw new BadInput(from.place() + "keys turn among nodes whose gossip is encrypted: give \"gossip\" with a"
-                    + " \"keyFile\" too, or take \"keys\" away");
+            throw new BadInput(from.place()
+                    + "key rotation requires encrypted gossip: add \"keyFile\" to \"gossip\", or remove \"keys\"");
         }
         Duration every = from.optional("every", "12h", NodeFile::duration)
                 .orElse(KeysConfig.DEFAULT.rotation().interval());
@@ -238,16 +241,19 @@ public final class NodeFile {
     }
 
     /**
-     * A time as people write it: 12h, 1h30m, 0.5s.
+     * Parses a duration such as 12h, 1h30m or 0.5s.
      *
-     * @throws IllegalArgumentException naming what was given and what is allowed
+     * @throws IllegalArgumentException if the string is not a duration; the message shows the value and the expected
+     *     form
      */
     public static Duration duration(String text) {
         try {
             return Duration.parse("PT" + text);
         } catch (DateTimeParseException e) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is no time: allowed are hours, minutes and seconds like 12h or 1h30m", e);
+                    "\"" + text
+                            + "\" is not a valid duration: expected hours, minutes and seconds, such as 12h or 1h30m",
+                    e);
         }
     }
 
@@ -258,7 +264,7 @@ public final class NodeFile {
             case "portable" -> NodeConfig.SocketKind.PORTABLE;
             default ->
                 throw new IllegalArgumentException(
-                        "\"" + text + "\" is no kind of socket: allowed are auto, linux, portable");
+                        "\"" + text + "\" is not a valid socket type: expected one of auto, linux, portable");
         };
     }
 
@@ -270,7 +276,7 @@ public final class NodeFile {
             case "jdk" -> NodeConfig.Engine.JDK;
             default ->
                 throw new IllegalArgumentException(
-                        "\"" + text + "\" is no engine of AES-GCM: allowed are auto, ipsec-mb, openssl, jdk");
+                        "\"" + text + "\" is not a valid AES-GCM engine: expected one of auto, ipsec-mb, openssl, jdk");
         };
     }
 
@@ -278,11 +284,14 @@ public final class NodeFile {
         return switch (text) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw new IllegalArgumentException("\"" + text + "\": allowed are true and false");
+            default -> throw new IllegalArgumentException("\"" + text + "\": expected true or false");
         };
     }
 
-    /** Reads which daemon of Docker's is served: the usual one, none, or that with a run-time directory of its own. */
+    /**
+     * Parses the {@code docker} key into the runtime directory of the Docker daemon to serve. Returns empty for
+     * {@code false}.
+     */
     private static Optional<Path> docker(String text) {
         if (text.startsWith("/")) {
             return Optional.of(Path.of(text));
@@ -292,7 +301,7 @@ public final class NodeFile {
             case "false" -> Optional.empty();
             default ->
                 throw new IllegalArgumentException("\"" + text
-                        + "\": allowed are true, false, and the directory that has docker.sock, such as /run");
+                        + "\": expected true, false, or the directory that contains docker.sock, such as /run");
         };
     }
 
@@ -361,14 +370,13 @@ public final class NodeFile {
 
     private static EndpointSpec.Place place(MappingReader from) {
         if (from.has("pid") && from.has("namespace")) {
-            throw new BadInput(from.place()
-                    + "both \"namespace\" and \"pid\" are given: keep the one that names the workload's namespace");
+            throw new BadInput(from.place() + "\"namespace\" and \"pid\" are mutually exclusive: remove one of them");
         }
         if (from.has("pid")) {
             int pid = from.whole("pid", 1234, 0);
             if (pid < 1) {
                 throw new BadInput(
-                        from.place() + "pid " + pid + ": allowed are the numbers of running processes, from 1");
+                        from.place() + "invalid pid " + pid + ": expected the ID of a running process, 1 or greater");
             }
             return new EndpointSpec.Place.NamespacePid(pid);
         }
@@ -380,7 +388,7 @@ public final class NodeFile {
     private static Path absolute(String path) {
         if (!path.startsWith("/")) {
             throw new IllegalArgumentException(
-                    "\"" + path + "\" is not an absolute path (like /run/netns/" + path + ")");
+                    "\"" + path + "\" is not an absolute path (e.g. /run/netns/" + path + ")");
         }
         return Path.of(path);
     }
@@ -394,7 +402,10 @@ public final class NodeFile {
         return new DesiredNetwork.Remote(Origin.file(from.place()), spec);
     }
 
-    /** What {@code make} makes; its {@link IllegalArgumentException} is a {@link BadInput} with the place. */
+    /**
+     * Returns the result of {@code make}. An {@link IllegalArgumentException} is rethrown as a {@link BadInput}
+     * prefixed with the location.
+     */
     static <T> T valid(String place, Supplier<T> make) {
         try {
             return make.get();

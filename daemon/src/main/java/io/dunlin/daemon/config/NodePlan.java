@@ -13,13 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a node's file asks for. Each part carries the place it was read from, to begin a message about it with.
+ * The parsed configuration of a node. Each part records its location in the file, as a prefix for error messages.
  *
- * @param settings everything in the file but its networks, as text by its key, such as {@code dataPath.port}: what only a restart can change
- * @param associations those that are configured by hand; whoever runs the plan wipes their keys at the end
- * @param control path of the control socket, where the file names one
- * @param notes what the user should know and the node can do without, each a line
- * @param docker the run-time directory of Docker's daemon that the node serves; empty: it serves none
+ * @param settings the settings that only a restart can change, which is everything except the networks, as strings by
+ *     key, such as {@code dataPath.port}
+ * @param associations the static security associations; the code that runs the node wipes their keys on shutdown
+ * @param control the path of the control socket, if configured
+ * @param notes warnings for the user that do not prevent the node from starting, one line each
+ * @param docker the runtime directory of the Docker daemon for which the node is a network driver, or empty if there is
+ *     none
  */
 public record NodePlan(
         String place,
@@ -31,7 +33,7 @@ public record NodePlan(
         List<DesiredNetwork> networks,
         List<String> notes,
         Optional<Path> docker) {
-    /** A node that does not serve Docker. */
+    /** Creates the configuration of a node that is not a Docker network driver. */
     public NodePlan(
             String place,
             Map<String, String> settings,
@@ -50,39 +52,39 @@ public record NodePlan(
         networks = List.copyOf(networks);
     }
 
-    /** The interface whose address the node is to have, where the file names one. */
+    /** Returns the interface that provides the data-path address, if the file names one. */
     public Optional<String> device() {
         return Optional.ofNullable(settings.get("dataPath.address")).filter(InterfaceAddress::isName);
     }
 
-    /** Where the node's metrics are to be read, if the file says so. */
+    /** Returns the listen address of the metrics endpoint, if configured. */
     public Optional<HostPort> metrics() {
         return Optional.ofNullable(settings.get("metrics")).map(ListenAddress::parse);
     }
 
-    /** Where the page about the node is to be seen, if the file says so. */
+    /** Returns the listen address of the web UI, if configured. */
     public Optional<HostPort> ui() {
         return Optional.ofNullable(settings.get("ui")).map(ListenAddress::parse);
     }
 
-    /** With other pools. */
+    /** Returns a copy with the given address pools. */
     public NodePlan pools(PoolsConfig pools) {
         return new NodePlan(
                 place, settings, node.pools(pools), options, control, associations, networks, notes, docker);
     }
 
-    /** With other names. */
+    /** Returns a copy with the given DNS settings. */
     public NodePlan names(NamesConfig names) {
         return new NodePlan(
                 place, settings, node.names(names), options, control, associations, networks, notes, docker);
     }
 
-    /** Serving Docker's daemon with this run-time directory. */
+    /** Returns a copy that serves the Docker daemon with the given runtime directory. */
     public NodePlan docker(Path run) {
         return new NodePlan(place, settings, node, options, control, associations, networks, notes, Optional.of(run));
     }
 
-    /** With other networks. */
+    /** Returns a copy with the given networks. */
     public NodePlan networks(List<DesiredNetwork> networks) {
         return new NodePlan(place, settings, node, options, control, associations, networks, notes, docker);
     }

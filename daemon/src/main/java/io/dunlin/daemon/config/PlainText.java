@@ -9,8 +9,9 @@ import java.util.Arrays;
 import java.util.function.IntFunction;
 
 /**
- * Decodes a text file as editors save it: UTF-8 or UTF-16, with or without a byte-order mark. The first bytes tell which (YAML 1.2, section
- * 5.2), because the files read here begin with an ASCII character. Other encodings are refused: their bytes do not say which they are.
+ * Decodes a text file in UTF-8 or UTF-16, with or without a byte order mark. The encoding is detected from the first
+ * bytes (YAML 1.2, section 5.2), which works because these files start with an ASCII character. Other encodings cannot
+ * be detected and are rejected.
  */
 public final class PlainText {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -18,21 +19,21 @@ public final class PlainText {
     private PlainText() {}
 
     /**
-     * Returns the characters without the byte-order mark. They are in an array of their own, which the caller may wipe.
+     * Returns the decoded text without the byte order mark. The buffer has its own array, which the caller may wipe.
      *
-     * @param place begins the message about a line, counted from 1
+     * @param place returns the error message prefix for a line number, counted from 1
      * @throws BadInput if the bytes are neither UTF-8 nor UTF-16
      */
     public static CharBuffer decode(byte[] bytes, IntFunction<String> place) {
         Charset charset = charset(bytes);
         var in = ByteBuffer.wrap(bytes);
-        var text = CharBuffer.allocate(bytes.length); // no encoding has more characters than bytes
+        var text = CharBuffer.allocate(bytes.length); // decoding never yields more characters than bytes
         boolean isBad = charset.newDecoder().decode(in, text, true).isError();
         text.flip();
         if (isBad) {
             int line = 1 + (int) text.chars().filter(c -> c == '\n').count();
             Arrays.fill(text.array(), '\0');
-            throw new BadInput(place.apply(line) + "this is not " + charset + " text: save the file as UTF-8");
+            throw new BadInput(place.apply(line) + "invalid " + charset + " text: save the file as UTF-8");
         }
         if (!text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK) {
             text.get();

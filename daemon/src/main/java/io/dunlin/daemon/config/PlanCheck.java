@@ -18,17 +18,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What no part of a node's file shows by itself: things taken twice, addresses that lie outside, an MTU that does not fit. Subnets of
- * different networks may overlap, for the VNI keeps them apart.
+ * Validates a node's configuration as a whole. It detects duplicate names, addresses and ports, addresses outside their
+ * subnets, and MTUs that are too large. Subnets of different networks may overlap, because their VNIs isolate them.
  */
 public final class PlanCheck {
-    /** RFC 8200 section 5. */
+    /** The minimum link MTU for IPv6, in bytes (RFC 8200 section 5). */
     private static final int IPV6_MINIMUM_MTU = 1280;
 
-    /** The largest IP packet, and so the largest MTU that a node takes from an interface. */
+    /** The size of the largest IP packet, and therefore the largest interface MTU that a node uses. */
     private static final int MAXIMUM_MTU = 65_535;
 
-    /** What Linux takes for the name of a TUN device; it would read "%" as a template. */
+    /**
+     * Matches the names that Linux accepts for a TUN device. "%" is excluded because Linux would treat the name as a
+     * template.
+     */
     private static final Pattern DEVICE = Pattern.compile("[!-~&&[^/:%]]{1,15}");
 
     private final NodePlan plan;
@@ -39,18 +42,19 @@ public final class PlanCheck {
     }
 
     /**
-     * Refuses a plan whose parts do not go together.
+     * Rejects an inconsistent configuration.
      *
-     * @throws BadInput with the first thing that is wrong, in the order of the file
+     * @throws BadInput for the first error, in file order
      */
     public static void check(NodePlan plan) {
         new PlanCheck(plan).check();
     }
 
     /**
-     * Refuses the same in a node's file, and what only a file can get wrong. A command that asks a portable node for a device is refused by the node.
+     * Runs {@link #check(NodePlan)} and the checks that apply only to files. If a command requests a device from a
+     * portable node, the node itself rejects it.
      *
-     * @throws BadInput with the first thing that is wrong
+     * @throws BadInput for the first error
      */
     static void checkFile(NodePlan plan) {
         var check = new PlanCheck(plan);
@@ -62,7 +66,7 @@ public final class PlanCheck {
                     .ifPresent(endpoint -> {
                         throw new BadInput(
                                 endpoint.place() + "endpoint \"" + endpoint.name()
-                                        + "\" needs a TUN device, which a node with \"socket: portable\" cannot make: remove one of the two");
+                                        + "\" needs a TUN device, which \"socket: portable\" does not support: remove the endpoint or the socket setting");
                     });
         }
     }
@@ -77,14 +81,14 @@ public final class PlanCheck {
             String name = network.spec().name();
             String first = names.put(name, network.place());
             if (first != null) {
-                throw new BadInput(network.place() + "network \"" + name + "\" is there already (" + withoutColon(first)
-                        + "): give each its own name");
+                throw new BadInput(network.place() + "network \"" + name + "\" is already defined ("
+                        + withoutColon(first) + "): use a unique name");
             }
             @Nullable Vni vni = network.spec().vni();
             String other = vni == null ? null : vnis.put(vni.value(), name);
             if (other != null) {
                 throw new BadInput(network.place() + "VNI " + vni + " of network \"" + name
-                        + "\" is taken by network \"" + other + "\": give each network its own");
+                        + "\" is already used by network \"" + other + "\": use a unique VNI");
             }
             subnets(network);
             mtu(network);
@@ -94,19 +98,23 @@ public final class PlanCheck {
         }
     }
 
-    /** @param taken the host's, and whose they are */
+    /**
+     * Checks the published ports of a network.
+     *
+     * @param taken the host ports in use so far, each mapped to its service
+     */
     private static void ports(DesiredNetwork network, Map<String, String> taken) {
         for (var port : network.ports()) {
             String whose = "service \"" + port.spec().service() + "\"";
             PublishedPort asked = port.spec().port();
             if (asked.published() == 0 && !asked.isOnHost()) {
                 throw new BadInput(port.place() + whose + " publishes " + asked
-                        + " without saying at which port of the host: write 8080:80 (managers of a swarm choose one)");
+                        + " without a host port: specify one, as in 8080:80 (only swarm managers assign host ports)");
             }
             String other = taken.put(port.name(), whose);
             if (other != null) {
                 throw new BadInput(port.place() + "port " + port.name() + " of " + whose + " is already in use by "
-                        + other + ": give it another");
+                        + other + ": choose another port");
             }
         }
     }
@@ -114,10 +122,10 @@ public final class PlanCheck {
     private void node() {
         if (!isOneHost(dataPath()) || dataPath().equals(IpAddress.ofIpv4(-1))) {
             throw new BadInput(plan.place() + "data-path address " + dataPath()
-                    + " is not the address of one host: give one of this host's, or the name of an interface");
+                    + " is not a unicast address: specify an address of this host or an interface name");
         }
         if (isPortable() && plan.node().workers() > 1) {
-            throw new BadInput(plan.place() + "a portable socket has one worker, not "
+            throw new BadInput(plan.place() + "a portable socket supports one worker, not "
                     + plan.node().workers() + ": remove \"workers\" or \"socket\"");
         }
     }
@@ -138,7 +146,7 @@ public final class PlanCheck {
             if (peer.equals(own) || peer.isIpv4() != own.isIpv4()) {
                 throw new BadInput(
                         plan.place() + "associations: peer " + peer + " cannot be reached from the data-path address "
-                                + own + ": give another host's, both IPv4 or both IPv6");
+                                + own + ": specify another host's address of the same IP version");
             }
         }
     }
@@ -148,13 +156,13 @@ public final class PlanCheck {
             IpAddress own = dataPath();
             if (subnet.contains(own)) {
                 throw new BadInput(network.place() + "subnet " + subnet + " contains the data-path address " + own
-                        + ": the overlay's addresses must differ from the underlay's");
+                        + ": overlay and underlay addresses must not overlap");
             }
         }
     }
 
     private void mtu(DesiredNetwork network) {
-        // Without a number the node asks the interface, and checks again then.
+        // If no MTU is configured, the node reads it from the interface at startup and repeats this check.
         int underlay =
                 plan.node().underlayMtu() == 0 ? MAXIMUM_MTU : plan.node().underlayMtu();
         var spec = network.spec();
@@ -179,12 +187,12 @@ public final class PlanCheck {
         String name = network.spec().name();
         if (network.hasGateway()) {
             throw new BadInput(network.place() + "network \"" + name
-                    + "\" is internal, and has no way out: take \"gateway\" or \"internal\" away");
+                    + "\" is internal and cannot have a gateway: remove \"gateway\" or \"internal\"");
         }
         for (var endpoint : network.endpoints()) {
             if (network.options(endpoint).hasGateway()) {
-                throw new BadInput(endpoint.place() + "network \"" + name + "\" is internal, and endpoint \""
-                        + endpoint.name() + "\" has no way out there: take its \"gateway\" away");
+                throw new BadInput(endpoint.place() + "network \"" + name + "\" is internal, so endpoint \""
+                        + endpoint.name() + "\" cannot have a gateway: remove its \"gateway\"");
             }
         }
     }
@@ -205,7 +213,7 @@ public final class PlanCheck {
             String name = remote.spec().name();
             if (remote.spec().addresses().isEmpty()) {
                 throw new BadInput(
-                        remote.place() + "endpoint \"" + name + "\" has no address (like addresses: [10.0.0.2])");
+                        remote.place() + "endpoint \"" + name + "\" has no address (e.g. addresses: [10.0.0.2])");
             }
             name(network, new Named("endpoint", name, remote.place()), names);
             addresses(network, remote.place(), "endpoint", name, remote.spec().addresses(), addresses);
@@ -214,7 +222,7 @@ public final class PlanCheck {
         services(network, addresses);
     }
 
-    /** A service may have an endpoint's name, but not its address. */
+    /** Checks the services of a network. A service may share its name with an endpoint, but not its address. */
     private static void services(DesiredNetwork network, Map<IpAddress, String> addresses) {
         var names = new HashMap<String, Named>();
         for (var service : network.services()) {
@@ -224,28 +232,32 @@ public final class PlanCheck {
         }
     }
 
-    /** Refuses a name that is taken. Upper and lower case are one, as in DNS (RFC 4343), where workloads ask for these names. */
+    /** Rejects a duplicate name. Names are case-insensitive because workloads resolve them through DNS (RFC 4343). */
     private static void name(DesiredNetwork network, Named one, Map<String, Named> names) {
         Named first = names.putIfAbsent(one.name().toLowerCase(Locale.ROOT), one);
         if (first != null) {
             boolean isSame = first.name().equals(one.name());
-            throw new BadInput(one.place() + one.kind() + " \"" + one.name() + "\" is there already in network \""
+            throw new BadInput(one.place() + one.kind() + " \"" + one.name() + "\" is already defined in network \""
                     + network.spec().name() + "\" ("
                     + (isSame ? "" : "\"" + first.name() + "\", ") + withoutColon(first.place())
-                    + "): give each its own name"
-                    + (isSame ? "" : ", not one that differs in upper and lower case alone"));
+                    + "): use a unique name"
+                    + (isSame ? "" : " (names are case-insensitive)"));
         }
     }
 
-    /** What has a name, and where that stands. */
+    /** A named endpoint or service and its location in the file. */
     private record Named(String kind, String name, String place) {}
 
-    /** A place begins messages, with a colon behind it; here it stands inside one. */
+    /** Strips the trailing colon from a location prefix, for use in the middle of a message. */
     private static String withoutColon(String place) {
         return place.replaceFirst(": $", "");
     }
 
-    /** @param all taken ones, and whose they are */
+    /**
+     * Checks that the addresses are unique, inside a subnet and not reserved.
+     *
+     * @param all the addresses in use so far, each mapped to its owner
+     */
     private static void addresses(
             DesiredNetwork network,
             String place,
@@ -257,10 +269,10 @@ public final class PlanCheck {
         for (IpAddress address : own) {
             String other = all.put(address, whose);
             if (other != null) {
-                throw new BadInput(place + "address " + address + " of " + whose + " is taken by " + other);
+                throw new BadInput(place + "address " + address + " of " + whose + " is already used by " + other);
             }
             if (network.spec().subnets().isEmpty()) {
-                continue; // they come from the pool, and the node checks then
+                continue; // the subnets come from the pool; the node checks the address once they are allocated
             }
             @Nullable
             Cidr subnet = network.spec().subnets().stream()
@@ -274,11 +286,11 @@ public final class PlanCheck {
             }
             if (address.equals(subnet.address(1))) {
                 throw new BadInput(place + "address " + address + " is the gateway of " + subnet + ": " + kind
-                        + "s begin at " + subnet.address(2));
+                        + " addresses start at " + subnet.address(2));
             }
             if (address.equals(subnet.base()) || (address.isIpv4() && address.equals(subnet.last()))) {
                 throw new BadInput(place + "address " + address + " is the "
-                        + (address.equals(subnet.base()) ? "first" : "broadcast") + " address of " + subnet
+                        + (address.equals(subnet.base()) ? "network" : "broadcast") + " address of " + subnet
                         + ", which no " + kind + " can have");
             }
         }
@@ -290,12 +302,13 @@ public final class PlanCheck {
             case EndpointSpec.Place.NamespacePath(var path) -> "namespace " + path;
             case EndpointSpec.Place.NamespacePid(long pid) -> "the namespace of process " + pid;
             case EndpointSpec.Place.OwnNamespace() -> "the node's own namespace";
-            case EndpointSpec.Place.InMemory() -> "the memory of " + spec.name(); // without a device: in nobody's way
+            // has no device, so it cannot conflict with another endpoint
+            case EndpointSpec.Place.InMemory() -> "the memory of " + spec.name();
         };
         String other = devices.put(where + " " + spec.device(), spec.name());
         if (other != null) {
             throw new BadInput(endpoint.place() + "device " + spec.device() + " in " + where
-                    + " is taken by endpoint \"" + other + "\": give one of them another \"device\"");
+                    + " is already used by endpoint \"" + other + "\": set a different \"device\" for one of them");
         }
     }
 
@@ -310,9 +323,9 @@ public final class PlanCheck {
                     + "\" must be 1 to 15 printable ASCII characters, without space, \"/\", \":\" and \"%\"");
         }
         if (spec.place() instanceof EndpointSpec.Place.OwnNamespace && Boolean.TRUE.equals(endpoint.gateway())) {
-            throw new BadInput(
-                    whose + " is in the network namespace of the node, whose own packets would come back to it:"
-                            + " remove its \"gateway\", or give it a \"namespace\"");
+            throw new BadInput(whose
+                    + " is in the node's own network namespace, where a gateway would loop the node's packets back to it:"
+                    + " remove its \"gateway\", or set a \"namespace\"");
         }
     }
 
@@ -322,7 +335,7 @@ public final class PlanCheck {
             if (!endpoint.spec().addresses().isEmpty()
                     && endpoint.spec().addresses().stream().noneMatch(address -> address.isIpv4() == ipv4)) {
                 throw new BadInput(endpoint.place() + "route " + route + " needs an " + (ipv4 ? "IPv4" : "IPv6")
-                        + " address, and endpoint \"" + endpoint.spec().name() + "\" has "
+                        + " address, but endpoint \"" + endpoint.spec().name() + "\" has "
                         + endpoint.spec().addresses());
             }
         }
@@ -332,15 +345,15 @@ public final class PlanCheck {
         @Nullable IpAddress vtep = remote.spec().vtep();
         IpAddress own = dataPath();
         if (vtep == null) {
-            throw new BadInput(remote.place() + "\"vtep\" is missing (like vtep: 192.168.39.2)");
+            throw new BadInput(remote.place() + "\"vtep\" is missing (e.g. vtep: 192.168.39.2)");
         }
         if (!isOneHost(vtep)) {
-            throw new BadInput(remote.place() + "VTEP " + vtep + " is not the address of one host");
+            throw new BadInput(remote.place() + "VTEP " + vtep + " is not a unicast address");
         }
         if (vtep.equals(own)) {
             throw new BadInput(
-                    remote.place() + "VTEP " + vtep + " is this node's own data-path address: write the endpoint under"
-                            + " \"endpoints\", or name the VTEP it lives behind");
+                    remote.place() + "VTEP " + vtep + " is this node's own data-path address: list the endpoint under"
+                            + " \"endpoints\", or specify the VTEP of its host");
         }
         if (vtep.isIpv4() != own.isIpv4()) {
             throw new BadInput(remote.place() + "VTEP " + vtep + " cannot be reached from the data-path address " + own
@@ -351,7 +364,7 @@ public final class PlanCheck {
     private IpAddress dataPath() {
         @Nullable IpAddress address = plan.node().dataPath();
         if (address == null) {
-            throw new IllegalStateException(NodeConfig.class.getSimpleName() + " without a data path");
+            throw new IllegalStateException(NodeConfig.class.getSimpleName() + " has no data-path address");
         }
         return address;
     }

@@ -11,7 +11,7 @@ import io.dunlin.ipam.Subnet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Address pools as a person gives them: ranges, and one mask length for all. */
+/** Builds address pools from user input: a list of ranges, and one mask length for all of them. */
 public final class PoolRanges {
     public static final int IPV4_MASK = 24;
     public static final int IPV6_MASK = 64;
@@ -19,10 +19,11 @@ public final class PoolRanges {
     private PoolRanges() {}
 
     /**
-     * The pools, in this order; whether they can be is not checked.
+     * Returns one pool per range, in the given order. The pools are not validated.
      *
-     * @param maskLength null: {@value #IPV4_MASK} for IPv4, {@value #IPV6_MASK} for IPv6
-     * @throws BadInput if one is no range
+     * @param maskLength the prefix length of allocated subnets, or null for {@value #IPV4_MASK} (IPv4) and
+     *     {@value #IPV6_MASK} (IPv6)
+     * @throws BadInput if a range is malformed
      */
     public static IpamConfig of(List<String> ranges, @Nullable Integer maskLength) {
         IpamConfig config = IpamConfig.of();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code pools} of a node's file. */
+/** Reads the {@code pools} section of the configuration file. */
 final class PoolsReader {
     private static final List<String> DEFAULT_RANGES = List.of("10.0.0.0/8");
 

@@ -9,8 +9,9 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file with the key of one security association: hexadecimal digits of the key, and of the salt behind it (RFC 4106 section 8.1), as
- * {@code ip xfrm} takes them. Nobody but its owner may read or write it. What is in it is never printed, nor kept on the heap.
+ * Reads the key file of one security association: the key followed by the salt (RFC 4106 section 8.1), in hexadecimal,
+ * as for {@code ip xfrm}. Only the owner may have access to the file. Its contents are never printed, and are wiped
+ * from the heap after use.
  */
 final class SaKeyFile {
     private static final int AES_128 = 16 + SaKey.SALT_LENGTH;
@@ -18,22 +19,22 @@ final class SaKeyFile {
     private static final int MOST_BYTES = 256;
 
     private static final String HOW =
-            "(umask 077; head -c 20 /dev/urandom | od -An -v -tx1 | tr -d ' \\n' > FILE) makes one";
+            "generate a key with (umask 077; head -c 20 /dev/urandom | od -An -v -tx1 | tr -d ' \\n' > FILE)";
 
     private SaKeyFile() {}
 
     /**
-     * The key in it.
+     * Returns the key in the file.
      *
-     * @throws BadInput if it cannot be read, others may read it, or it is not as it should be
+     * @throws BadInput if the file cannot be read, is accessible to other users, or is malformed
      */
     static SaKey read(Path file) {
         byte[] bytes = SecretFile.read(file, MOST_BYTES, HOW);
         @Nullable CharBuffer text = null;
         try {
             if (bytes.length > MOST_BYTES) {
-                throw new BadInput("key file " + file + " has more than " + MOST_BYTES
-                        + " bytes: a key with its salt has " + 2 * AES_128 + " or " + 2 * AES_256 + " digits");
+                throw new BadInput("key file " + file + " is larger than " + MOST_BYTES
+                        + " bytes: expected a key and salt of " + 2 * AES_128 + " or " + 2 * AES_256 + " digits");
             }
             text = PlainText.decode(bytes, line -> "key file " + file + ", line " + line + ": ");
             byte[] key = key(file, text);
@@ -62,7 +63,7 @@ final class SaKeyFile {
             if (!HexFormat.isHexDigit(c)) {
                 Arrays.fill(key, (byte) 0);
                 throw new BadInput("key file " + file + ": character " + (i + 1)
-                        + " is no hexadecimal digit: it holds the digits of key and salt, and nothing else");
+                        + " is not a hexadecimal digit: the file must contain only the key and salt");
             }
             int digit = HexFormat.fromHexDigit(c);
             key[digits / 2] |= (byte) (digits % 2 == 0 ? digit << 4 : digit);
@@ -70,15 +71,15 @@ final class SaKeyFile {
         }
         if (digits != 2 * AES_128 && digits != 2 * AES_256) {
             Arrays.fill(key, (byte) 0);
-            throw new BadInput("key file " + file + " has " + digits + " hexadecimal digits: allowed are " + 2 * AES_128
-                    + " (AES-128: 16 bytes of key, 4 of salt) and " + 2 * AES_256 + " (AES-256: 32 and 4): " + HOW);
+            throw new BadInput("key file " + file + " has " + digits + " hexadecimal digits: expected " + 2 * AES_128
+                    + " (AES-128: 16 bytes of key, 4 of salt) or " + 2 * AES_256 + " (AES-256: 32 and 4): " + HOW);
         }
         byte[] exact = Arrays.copyOf(key, digits / 2);
         Arrays.fill(key, (byte) 0);
         return exact;
     }
 
-    /** Returns where the digits begin: behind blanks, and behind 0x where that is written. */
+    /** Returns the index of the first digit, after any leading white space and an optional 0x prefix. */
     private static int afterPrefix(CharBuffer text) {
         int from = 0;
         while (from < text.length() && Character.isWhitespace(text.charAt(from))) {

@@ -14,10 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A file that holds a key. Nobody but its owner may have rights to it.
+ * Reads key files and checks that only their owner has access.
  *
- * <p>Read it first, and check its rights once it has turned out to hold a key: only then is {@code chmod 600} good advice. It would lock
- * others out of a directory or a file of the system that was named by mistake.
+ * <p>Callers read the file first and check its permissions only after it has proved to contain a key. Otherwise the
+ * error would recommend {@code chmod 600} for a directory or system file that was named by mistake, which would lock
+ * other users out of it.
  */
 public final class SecretFile {
     private static final Set<PosixFilePermission> OWNERS =
@@ -26,18 +27,19 @@ public final class SecretFile {
     private SecretFile() {}
 
     /**
-     * Reads the file's first bytes, up to one more than {@code most}.
+     * Reads at most {@code most + 1} bytes, so that the caller can detect an oversized file.
      *
-     * @param how tells how to make such a file, for the message that there is none
-     * @throws BadInput if it cannot be read
+     * @param how instructions for creating the file, shown if it does not exist
+     * @throws BadInput if the file cannot be read
      */
     public static byte[] read(Path file, int most, String how) {
         if (Files.isDirectory(file)) {
-            throw new BadInput("key file " + file + " is a directory: name the file in it that holds the key");
+            throw new BadInput("key file " + file + " is a directory: specify the file that contains the key");
         }
         try {
             if (Files.exists(file) && !Files.isRegularFile(file) && !isOwnersAlone(permissions(file))) {
-                throw new BadInput("key file " + file + " is a device or pipe that others have rights to: name a file");
+                throw new BadInput("key file " + file
+                        + " is a device or pipe that other users can access: specify a regular file");
             }
             try (var in = Files.newInputStream(file)) {
                 return in.readNBytes(most + 1);
@@ -50,26 +52,26 @@ public final class SecretFile {
     }
 
     /**
-     * Checks that nobody but the owner has rights to the file.
+     * Checks that only the owner has access to the file.
      *
-     * @throws BadInput if others have
+     * @throws BadInput if the permissions exceed {@code rw-------}
      */
     public static void checkRights(Path file) {
         Set<PosixFilePermission> permissions;
         try {
             permissions = permissions(file);
         } catch (IOException e) {
-            throw new BadInput("key file " + file + " does not show its rights: " + OneLine.reason(e), e);
+            throw new BadInput("key file " + file + ": cannot read its permissions: " + OneLine.reason(e), e);
         }
         if (!isOwnersAlone(permissions)) {
-            throw new BadInput("key file " + file + " has rights " + PosixFilePermissions.toString(permissions)
-                    + ": allowed are rw------- at most: chmod 600 " + file);
+            throw new BadInput("key file " + file + " has permissions " + PosixFilePermissions.toString(permissions)
+                    + ": expected at most rw-------: chmod 600 " + file);
         }
     }
 
     /**
-     * Says what is wrong with a file's owner: one who is neither root nor the user that runs the program can read and change the key. That is no reason to
-     * refuse it, as whoever set the machine up may have meant it so.
+     * Returns a warning if the file's owner is neither root nor the current user, because that owner can read and
+     * change the key. The file is not rejected, since the administrator may have intended this.
      */
     public static Optional<String> warning(Path file) {
         return FileOwner.stranger(file)
@@ -81,7 +83,7 @@ public final class SecretFile {
         return OWNERS.containsAll(permissions);
     }
 
-    /** Returns none on a system without such rights. */
+    /** Returns the POSIX permissions of the file, or an empty set if the file system does not support them. */
     private static Set<PosixFilePermission> permissions(Path file) throws IOException {
         try {
             return Files.getPosixFilePermissions(file);

@@ -11,7 +11,7 @@ import io.dunlin.swarm.overlay.HealthParts;
 import java.util.List;
 import java.util.function.Function;
 
-/** Reads the services of a network in a node's file. */
+/** Reads the services of a network from the configuration file. */
 final class ServicesReader {
     private ServicesReader() {}
 
@@ -19,7 +19,7 @@ final class ServicesReader {
         return services(network).stream().map(ServicesReader::service).toList();
     }
 
-    /** Reads the ports of the host that lead to services. */
+    /** Reads the published ports of the network's services. */
     static List<DesiredNetwork.Port> published(MappingReader network) {
         return services(network).stream()
                 .flatMap(from -> {

@@ -10,14 +10,14 @@ public final class StatePaths {
     private StatePaths() {}
 
     /**
-     * Refuses the paths that a start would refuse.
+     * Rejects the paths that would make startup fail.
      *
-     * @throws BadInput with the first of them
+     * @throws BadInput for the first such path
      */
     public static void check(NodePlan plan, Path control) {
         if (Files.isDirectory(control) || Files.isRegularFile(control)) {
-            throw new BadInput(plan.place() + "control socket path " + control + " is taken by a "
-                    + (Files.isDirectory(control) ? "directory" : "file") + ": remove it, or name another path");
+            throw new BadInput(plan.place() + "control socket path " + control + " is an existing "
+                    + (Files.isDirectory(control) ? "directory" : "file") + ": remove it, or choose another path");
         }
         checkFile(plan, "keys.ringFile", plan.node().keys().ringFile());
         checkFile(plan, "pools.stateFile", plan.node().pools().stateFile());

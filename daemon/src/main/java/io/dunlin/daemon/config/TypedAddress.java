@@ -4,13 +4,17 @@ import io.dunlin.gossip.transport.HostPort;
 import java.net.Inet6Address;
 
 /**
- * Parses {@code HOST[:PORT]} as a person typed it. Unlike {@link HostPort#parse}, which also reads what programs wrote, it refuses an IPv6 address
- * that seems to end in a port: {@code fd00::1:7946} is a valid address, but hardly the one that was meant (RFC 5952 section 6).
+ * Parses {@code HOST[:PORT]} from user input. Unlike {@link HostPort#parse}, which also reads machine-generated
+ * addresses, it rejects an IPv6 address that appears to end in a port: {@code fd00::1:7946} is valid, but is probably
+ * not what the user meant (RFC 5952 section 6).
  */
 public final class TypedAddress {
     private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
-    /** An autoconfigured interface identifier has this many groups, and its last one consists of decimal digits by chance (RFC 4291 section 2.5.1). */
+    /**
+     * The number of groups in an autoconfigured interface identifier (RFC 4291 section 2.5.1), whose last group may
+     * look like a port by chance.
+     */
     private static final int GROUPS_OF_IDENTIFIER = 4;
 
     private TypedAddress() {}
@@ -24,8 +28,9 @@ public final class TypedAddress {
         HostPort address = HostPort.parse(text, defaultPort);
         int colon = text.lastIndexOf(':');
         if (address.host().equals(text) && colon > 0 && endsInPort(text, colon, defaultPort)) {
-            throw new IllegalArgumentException("\"" + text + "\" is ambiguous: write [" + text.substring(0, colon) + "]"
-                    + text.substring(colon) + " for an address with a port, or [" + text + "] for an address alone");
+            throw new IllegalArgumentException(
+                    "\"" + text + "\" is ambiguous: write [" + text.substring(0, colon) + "]" + text.substring(colon)
+                            + " for an address with a port, or [" + text + "] for an address without one");
         }
         return address;
     }

@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A piece of a YAML document that knows the line it stands on. */
+/** A node of a YAML document, with its line number. */
 sealed interface YamlNode {
     int line();
 
-    /** What it is, for a person who wrote something else there. */
+    /** Describes the node for error messages, for example "a list". */
     String kind();
 
-    /** What it says, whatever line it stands on and in whatever order its keys are. */
+    /** Returns the content in a canonical form that does not depend on line numbers or key order. */
     String text();
 
-    /** Keys in the order of the file; none comes twice. */
+    /** A mapping with unique keys, in file order. */
     record Mapping(int line, Map<String, Entry> entries) implements YamlNode {
         @Override
         public String kind() {
@@ -26,7 +26,10 @@ sealed interface YamlNode {
             return settings("").toString();
         }
 
-        /** The texts of all single values and lists in it by their keys, such as {@code dataPath.port}, but for those of one key. */
+        /**
+         * Flattens the mapping into strings by dotted key, such as {@code dataPath.port}, omitting the key
+         * {@code leftOut}.
+         */
         Map<String, String> settings(String leftOut) {
             var settings = new TreeMap<String, String>();
             entries.forEach((key, entry) -> {
@@ -43,7 +46,7 @@ sealed interface YamlNode {
         }
     }
 
-    /** A value and the line of its key. */
+    /** A mapping value and the line number of its key. */
     record Entry(int line, YamlNode value) {}
 
     record Sequence(int line, List<YamlNode> items) implements YamlNode {
@@ -59,9 +62,9 @@ sealed interface YamlNode {
     }
 
     /**
-     * A single value as it stands in the file.
+     * A scalar value as written in the file.
      *
-     * @param whole written as a whole number, without quotes
+     * @param whole whether the value is an unquoted integer
      */
     record Scalar(int line, String text, boolean whole) implements YamlNode {
         @Override
@@ -70,11 +73,11 @@ sealed interface YamlNode {
         }
     }
 
-    /** A key without a value. */
+    /** The value of a key that has none (YAML null). */
     record Nothing(int line) implements YamlNode {
         @Override
         public String kind() {
-            return "nothing";
+            return "an empty value";
         }
 
         @Override

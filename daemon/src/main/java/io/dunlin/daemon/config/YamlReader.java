@@ -15,23 +15,26 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
- * Reads one YAML document into {@link YamlNode}s.
+ * Parses one YAML document into {@link YamlNode}s.
  *
- * <p>Data binding was rejected: it forgets the lines, so that a message could not say where a mistake stands, and it lets a quoted number
- * pass for a number. Aliases are refused, for nine of them make a gigabyte out of a short file.
+ * <p>Data binding is not used because it discards the line numbers that error messages need, and accepts a quoted
+ * number as a number. Aliases are rejected because nine nested ones can expand a short file to a gigabyte.
  */
 final class YamlReader {
-    /** A node with ten thousand endpoints fits. */
+    /** The maximum file size, which is enough for a node with ten thousand endpoints. */
     static final int MAX_BYTES = 4 << 20;
 
-    /** Ours is four deep. */
+    /** The maximum nesting depth. A valid configuration has four levels. */
     private static final int MAX_DEPTH = 16;
 
     private final String file;
     private final String text;
     private final YAMLParser parser;
 
-    /** A place in the text that was found before, as an index and as the parser counts: to count from the beginning each time takes minutes. */
+    /**
+     * The last position looked up, as a char index and as the parser's code point offset. It is cached because counting
+     * from the start of a large file for every value takes minutes.
+     */
     private int foundIndex;
 
     private int foundCodePoint;
@@ -43,42 +46,49 @@ final class YamlReader {
     }
 
     /**
-     * @param file what to call it in messages
-     * @throws BadInput it is no YAML mapping
+     * Parses a document whose root is a mapping.
+     *
+     * @param file the file name to use in error messages
+     * @throws BadInput if the text is not a YAML mapping
      */
     static YamlNode.Mapping read(String file, String text) {
         var limits = new LoaderOptions();
-        limits.setCodePointLimit(MAX_BYTES); // by default it is less
+        limits.setCodePointLimit(MAX_BYTES); // the default limit is lower
         try (var parser = YAMLFactory.builder().loaderOptions(limits).build().createParser(text)) {
             return new YamlReader(file, text, parser).document();
         } catch (JacksonException e) {
             throw new BadInput(malformed(file, e), e);
         } catch (IOException e) {
-            throw new BadInput(file + ": not YAML: " + e.getMessage(), e);
+            throw new BadInput(file + ": invalid YAML: " + e.getMessage(), e);
         }
     }
 
-    /** The parser's own message is of several lines, and begins where the surrounding piece begins: we want the very spot. */
+    /**
+     * Formats a syntax error as one line with its exact location. The parser's own message has several lines and points
+     * to the start of the enclosing node.
+     */
     private static String malformed(String file, JacksonException e) {
         if (e.getCause() instanceof MarkedYAMLException marked && marked.getProblemMark() != null) {
-            return file + ":" + (marked.getProblemMark().getLine() + 1) + ": not YAML: " + marked.getProblem();
+            return file + ":" + (marked.getProblemMark().getLine() + 1) + ": invalid YAML: " + marked.getProblem();
         }
         JsonLocation at = e.getLocation();
-        return file + (at == null ? "" : ":" + at.getLineNr()) + ": not YAML: " + e.getOriginalMessage();
+        return file + (at == null ? "" : ":" + at.getLineNr()) + ": invalid YAML: " + e.getOriginalMessage();
     }
 
     private YamlNode.Mapping document() throws IOException {
         if (parser.nextToken() == null) {
             throw new BadInput(
-                    file + " is empty: a node's file begins with \"node: NAME\" (overlay-node run --help shows one)");
+                    file
+                            + " is empty: a configuration file starts with \"node: NAME\" (overlay-node run --help shows an example)");
         }
         YamlNode root = value(0);
         if (!(root instanceof YamlNode.Mapping mapping)) {
-            throw new BadInput(file + ":" + root.line() + ": " + root.kind()
-                    + " is not a node's file, which begins with \"node: NAME\" (overlay-node run --help shows one)");
+            throw new BadInput(
+                    file + ":" + root.line() + ": " + root.kind()
+                            + " is not a node configuration, which starts with \"node: NAME\" (overlay-node run --help shows an example)");
         }
         if (parser.nextToken() != null) {
-            throw new BadInput(file + ":" + line() + ": a second document begins here: one file describes one node");
+            throw new BadInput(file + ":" + line() + ": unexpected second YAML document: a file configures one node");
         }
         return mapping;
     }
@@ -86,7 +96,7 @@ final class YamlReader {
     private YamlNode value(int depth) throws IOException {
         int line = line();
         if (parser.isCurrentAlias()) {
-            throw new BadInput(file + ":" + line + ": aliases (*) are not taken: write the value out");
+            throw new BadInput(file + ":" + line + ": aliases (*) are not supported: repeat the value instead");
         }
         if (depth > MAX_DEPTH) {
             throw new BadInput(file + ":" + line + ": nested deeper than " + MAX_DEPTH + " levels");
@@ -103,8 +113,8 @@ final class YamlReader {
     }
 
     /**
-     * Tells 04789 from "04789". The parser takes both for text, as YAML 1.1 does: 0 begins an octal number there, and 8 is no octal digit. In
-     * YAML 1.2 the first one is the number 4789.
+     * Distinguishes 04789 from "04789". The parser follows YAML 1.1 and treats both as strings, because a leading 0
+     * means octal and 8 is not an octal digit. In YAML 1.2 the unquoted form is the number 4789.
      */
     private boolean isNumberWithLeadingZero() throws IOException {
         if (!parser.getText().matches("0\\d+")) {
@@ -127,8 +137,8 @@ final class YamlReader {
             var entry = new YamlNode.Entry(keyLine, value(depth + 1));
             var earlier = entries.putIfAbsent(key, entry);
             if (earlier != null) {
-                throw new BadInput(file + ":" + keyLine + ": key \"" + key
-                        + "\" stands here a second time (the first: line " + earlier.line() + "): keep one");
+                throw new BadInput(file + ":" + keyLine + ": duplicate key \"" + key + "\" (first defined on line "
+                        + earlier.line() + "): keep one");
             }
         }
         return new YamlNode.Mapping(line, entries);

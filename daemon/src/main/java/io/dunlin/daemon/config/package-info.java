@@ -1,4 +1,4 @@
-/** The file that describes a node: read strictly, checked in full before anything on the system is touched. */
+/** Parses the node's configuration file strictly, and validates all of it before anything on the host is changed. */
 @NullMarked
 package io.dunlin.daemon.config;
 

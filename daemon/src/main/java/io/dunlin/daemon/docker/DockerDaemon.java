@@ -18,15 +18,18 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The host's Docker daemon, if the node's plan says that it is served.
+ * Runs the network driver for the host's Docker daemon, if the node's configuration enables it.
  *
- * @param directory for what is to be found again when the node starts anew
+ * @param directory the directory for state that must survive a node restart
  */
 public record DockerDaemon(Path directory) implements Integration {
 
     private static final String GRANTS = "grants";
 
-    /** Has the node remember which addresses it granted, wherever its file says nothing of that: containers run on while it starts anew. */
+    /**
+     * Adds a state file for address allocations if none is configured, because containers keep running while the node
+     * restarts.
+     */
     @Override
     public NodePlan completed(NodePlan plan) throws IOException {
         PoolsConfig pools = plan.node().pools();

@@ -1,4 +1,4 @@
-/** What {@code overlay-node run --docker} adds to a node: Docker's driver, on the networks that the node keeps up. */
+/** Connects the Docker network driver to the node's network reconciler, for {@code overlay-node run --docker}. */
 @NullMarked
 package io.dunlin.daemon.docker;
 

@@ -12,16 +12,16 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where connections come in.
+ * The listening socket of a forwarded port.
  *
- * @param listener listens
- * @param directory made for its socket; null: it is a port
+ * @param listener the bound server socket
+ * @param directory the temporary directory of a Unix domain socket, or null for a TCP port
  */
 public record Entrance(
         ServerSocketChannel listener, @Nullable Path directory) implements AutoCloseable {
     private static final String SOCKET = "s";
 
-    /** A port of the host. */
+    /** Listens on a TCP port of the host. */
     public static Entrance at(HostPort address) throws IOException {
         var listener = ServerSocketChannel.open();
         try {
@@ -32,16 +32,19 @@ public record Entrance(
         }
     }
 
-    /** Finds the address of the host that a name stands for. */
+    /** Resolves an address with the host's resolver. */
     static InetSocketAddress find(HostPort address) throws IOException {
         var found = new InetSocketAddress(address.host(), address.port());
         if (found.isUnresolved()) {
-            throw new UnknownHostException("nobody knows the name " + address.host());
+            throw new UnknownHostException("unknown host " + address.host());
         }
         return found;
     }
 
-    /** A Unix domain socket that only this program's user gets at: its directory is closed to others from the beginning. */
+    /**
+     * Listens on a Unix domain socket that only the current user can access. Its directory is created with owner-only
+     * permissions.
+     */
     public static Entrance hidden() throws IOException {
         Path directory = Files.createTempDirectory("dunlin-");
         var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -54,7 +57,7 @@ public record Entrance(
         }
     }
 
-    /** {@code ADDRESS:PORT}, or a path. */
+    /** Returns the listen address: {@code ADDRESS:PORT}, or the path of a Unix domain socket. */
     public String text() throws IOException {
         return listener.getLocalAddress() instanceof InetSocketAddress address
                 ? HostPort.text(address)

@@ -19,27 +19,31 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /**
- * What a node has to know of a cluster before it can start there. A member without a data path finds it out; the node takes its name and its place.
+ * The cluster settings that a temporary node needs before it can start. A gossip member without a data path discovers
+ * them; the node then takes over that member's name and address.
  *
- * @param gossip with a port that is free here
- * @param dataPathPort the one that all nodes of the cluster have
+ * @param gossip the gossip configuration, with a port that is free on this host
+ * @param dataPathPort the UDP port that all nodes of the cluster use for the data path
  */
 record FirstContact(GossipConfig gossip, int dataPathPort) {
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final Duration LOOK = Duration.ofMillis(20);
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
-    /** From the first answer of a member until the nodes' own rows are there, which takes a fraction of a second. */
+    /**
+     * The maximum wait for node records after a member has responded. They normally arrive within a fraction of a
+     * second.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final int CONNECT_MILLIS = 1000;
 
     /**
-     * Finds the cluster, however long that takes.
+     * Contacts the cluster, retrying until a member responds.
      *
-     * @param gossip of the node that is to start, with its seeds
-     * @param steps gets a line if nobody answers yet
-     * @throws BadInput if the cluster does not take this node, or its data path has no place here
+     * @param gossip the gossip configuration of the new node, including its seeds
+     * @param steps receives a progress message if no member responds at first
+     * @throws BadInput if the cluster rejects this node, or its data-path port is not available on this host
      */
     static FirstContact find(GossipConfig gossip, Consumer<String> steps) throws IOException, InterruptedException {
         try (Gossip member = listen(gossip.seeds(List.of()).tables(TableLimits.DEFAULT))) {
@@ -60,7 +64,10 @@ record FirstContact(GossipConfig gossip, int dataPathPort) {
         }
     }
 
-    /** Another node of this host may have gossip's usual port. Others are told which one it is. */
+    /**
+     * Starts gossip, on an ephemeral port if another node on this host uses the configured one. The chosen port is
+     * advertised to the other members.
+     */
     private static Gossip listen(GossipConfig config) throws IOException {
         try {
             return Gossip.start(config);
@@ -84,10 +91,10 @@ record FirstContact(GossipConfig gossip, int dataPathPort) {
             if (refuses.isPresent()) {
                 throw new BadInput(
                         "the member at " + refuses.get()
-                                + " does not take this node: give the cluster's keys with --key-file and its name with --label, if it has them (a swarm takes no nodes by --join: have the node that runs here join it, with \"overlay-node swarm join\")");
+                                + " rejected this node: pass the cluster's keys with --key-file and its label with --label, if it has them (--join does not work with a swarm: join the local node to it with \"overlay-node swarm join\")");
             }
             if (!isSaid) {
-                steps.accept("waits for a member to answer: " + String.join(", ", joined.errors()));
+                steps.accept("waiting for a member to respond: " + String.join(", ", joined.errors()));
                 isSaid = true;
             }
             Thread.sleep(RETRY);
@@ -124,27 +131,27 @@ record FirstContact(GossipConfig gossip, int dataPathPort) {
         }
         throw new BadInput(
                 "the cluster of " + seeds
-                        + " has no node with a data path: \"overlay-node run\" starts one, and \"overlay-node gossip\" does not");
+                        + " has no node with a data path: start one with \"overlay-node run\" (\"overlay-node gossip\" has none)");
     }
 
     private static void requireFree(String host, int port) throws IOException {
         try (var _ = new DatagramSocket(new InetSocketAddress(host, port))) {
-            // the node opens it in a moment
+            // only a probe: the node binds the port when it starts
         } catch (SocketException e) {
             throw new BadInput(
-                    "the cluster's data path needs UDP port " + port + " of " + host + ", which is not free ("
+                    "the cluster's data path needs UDP port " + port + " on " + host + ", which is not available ("
                             + e.getMessage()
-                            + "): ask the node that runs here, without --join, or give another address of this host with --data-path-addr",
+                            + "): omit --join to use the node that runs on this host, or pass another local address with --data-path-addr",
                     e);
         }
     }
 
     private static void leave(Gossip member) {
-        boolean isInterrupted = Thread.interrupted(); // the others are to hear of it all the same
+        boolean isInterrupted = Thread.interrupted(); // announce the departure even if this thread was interrupted
         try {
             member.leave(FAREWELL).get();
         } catch (ExecutionException | InterruptedException e) {
-            // they find out by themselves
+            // the other members' failure detectors will notice the departure
         }
         if (isInterrupted) {
             Thread.currentThread().interrupt();

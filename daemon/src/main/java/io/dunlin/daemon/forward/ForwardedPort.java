@@ -18,20 +18,23 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** A port of the host, or a Unix domain socket: each connection to it goes on to a workload. */
+/** Forwards each connection on a TCP port or Unix domain socket of the host to a workload. */
 public final class ForwardedPort implements Forwarding {
     private static final int MOST_CONNECTIONS = 1000;
 
-    /** The first buffer of each direction, in bytes. */
+    /** The initial buffer size for each direction, in bytes. */
     private static final int SMALL_BUFFER = 1 << 12;
 
-    /** Replaces the first buffer while data keeps filling it and memory is not scarce. */
+    /** The buffer size, in bytes, used once a read fills the initial buffer, unless memory is low. */
     private static final int LARGE_BUFFER = 1 << 14;
 
-    /** The heap that a connection takes here, in bytes: two small buffers, and the stacks and objects of two virtual threads. */
+    /**
+     * The heap usage of one connection, in bytes: two small buffers, plus the stacks and objects of two virtual
+     * threads.
+     */
     private static final int MEMORY = 2 * SMALL_BUFFER + 6144;
 
-    /** Accepting pauses for this long after it has failed, usually for lack of file descriptors. */
+    /** The delay after a failed accept, which is usually caused by running out of file descriptors. */
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
     private final Entrance entrance;
@@ -43,11 +46,11 @@ public final class ForwardedPort implements Forwarding {
     private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
 
     /**
-     * Begins to take connections.
+     * Starts accepting connections.
      *
-     * @param entrance closed with this
-     * @param budget is charged for each connection
-     * @param troubles gets a line for each connection that does not get through, from any thread
+     * @param entrance the listening socket, which is closed with this object
+     * @param budget the memory budget that each connection is charged to
+     * @param troubles receives a message for each failed connection; may be called from any thread
      */
     public ForwardedPort(Entrance entrance, Way way, BufferBudget budget, Consumer<String> troubles) {
         this.entrance = entrance;
@@ -84,7 +87,7 @@ public final class ForwardedPort implements Forwarding {
     private void admit(SocketChannel client) throws IOException {
         if (!free.tryAcquire()) {
             client.close();
-            troubles.accept("more than " + MOST_CONNECTIONS + " connections at a time: refused one");
+            troubles.accept("more than " + MOST_CONNECTIONS + " concurrent connections: refused a connection");
         } else if (!budget.tryReserve(MEMORY)) {
             free.release();
             breakOff(client);
@@ -113,7 +116,7 @@ public final class ForwardedPort implements Forwarding {
 
     private void join(SocketChannel client) throws IOException, InterruptedException {
         try (Socket workload = way.dial(client)) {
-            workload.setTcpNoDelay(true); // who wrote the bytes has decided how to cut them
+            workload.setTcpNoDelay(true); // the sender has already chosen its write boundaries
             if (client.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
                 client.setOption(StandardSocketOptions.TCP_NODELAY, true);
             }
@@ -166,16 +169,16 @@ public final class ForwardedPort implements Forwarding {
         void run() throws IOException;
     }
 
-    /** Copies one direction to its end. Where that breaks off, both sides hear so. */
+    /** Copies one direction until end of stream. On an I/O error, both connections are reset. */
     private static void carry(SocketChannel client, Socket workload, Copying copying) {
         try {
             copying.run();
         } catch (IOException e) {
             breakOff(client);
             try (workload) {
-                workload.setSoLinger(true, 0); // a reset, and no end that looks like a whole answer
+                workload.setSoLinger(true, 0); // send a reset, so that truncated data does not look complete
             } catch (IOException closed) {
-                // the other direction was faster
+                // the other direction has already closed the socket
             }
         }
     }
@@ -186,11 +189,11 @@ public final class ForwardedPort implements Forwarding {
                 client.setOption(StandardSocketOptions.SO_LINGER, 0);
             }
         } catch (IOException e) {
-            // it is closed already
+            // the channel is already closed
         }
     }
 
-    /** Takes no more connections, and ends those there are. */
+    /** Stops accepting connections and resets the open ones. */
     @Override
     public void close() throws IOException {
         entrance.close();

@@ -17,15 +17,18 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** A UDP port of the host: what a client sends to it goes on to a workload, and what that answers goes back to the client. */
+/** Forwards datagrams from a UDP port of the host to a workload, and returns the replies to each client. */
 public final class ForwardedUdpPort implements Forwarding {
     private static final int MOST_CLIENTS = 1000;
     private static final int LONGEST = 65_535;
 
-    /** The heap that a client takes, in bytes: its port, and the stack and objects of its virtual thread. */
+    /** The heap usage of one client, in bytes: its overlay socket, plus the stack and objects of its virtual thread. */
     private static final int CLIENT_MEMORY = 4096;
 
-    /** After that a client's answers no longer find it: as long as Linux's NAT keeps a stream (nf_conntrack_udp_timeout_stream). */
+    /**
+     * The time without replies after which a client's mapping expires. It matches Linux NAT
+     * (nf_conntrack_udp_timeout_stream).
+     */
     private static final Duration SILENCE = Duration.ofMinutes(2);
 
     private final DatagramChannel channel;
@@ -36,11 +39,11 @@ public final class ForwardedUdpPort implements Forwarding {
     private final Map<SocketAddress, OverlayDatagramSocket> clients = new ConcurrentHashMap<>();
 
     /**
-     * Begins to take datagrams.
+     * Starts receiving datagrams.
      *
-     * @param address of the host; port 0: any that is free
-     * @param endpoint sends them on
-     * @param troubles gets a line for each datagram that does not get through, from any thread
+     * @param address the host address to bind; port 0 selects a free port
+     * @param endpoint the overlay endpoint that sends the datagrams to the target
+     * @param troubles receives a message for each datagram that cannot be forwarded; may be called from any thread
      */
     public ForwardedUdpPort(HostPort address, HostPort target, Endpoint endpoint, Consumer<String> troubles)
             throws IOException {
@@ -81,10 +84,10 @@ public final class ForwardedUdpPort implements Forwarding {
         }
     }
 
-    /** Gives a client a port of the endpoint, so that answers find it. */
+    /** Opens an overlay socket for a new client, so that replies can be mapped back to it. */
     private OverlayDatagramSocket welcome(SocketAddress client) throws IOException {
         if (clients.size() >= MOST_CLIENTS) {
-            throw new IOException("more than " + MOST_CLIENTS + " clients at a time: refused one");
+            throw new IOException("more than " + MOST_CLIENTS + " concurrent clients: refused a client");
         }
         OverlayDatagramSocket socket = endpoint.datagramSocket(0);
         try {
@@ -108,7 +111,7 @@ public final class ForwardedUdpPort implements Forwarding {
                 var _ = channel.send(socket.receive(SILENCE).data(), client);
             }
         } catch (SocketTimeoutException e) {
-            // it has what it wanted
+            // the client is idle, so its mapping expires
         } catch (IOException e) {
             if (channel.isOpen()) {
                 troubles.accept(target.getHostString() + ":" + target.getPort() + ": " + OneLine.of(e));
@@ -119,7 +122,7 @@ public final class ForwardedUdpPort implements Forwarding {
         }
     }
 
-    /** Takes no more datagrams, and forgets all clients. */
+    /** Stops receiving datagrams and closes the sockets of all clients. */
     @Override
     public void close() throws IOException {
         channel.close();

@@ -2,9 +2,9 @@ package io.dunlin.daemon.forward;
 
 import java.io.IOException;
 
-/** A way from the host into a network, until it is closed. */
+/** An active port forward or proxy from the host into an overlay network. */
 public interface Forwarding extends AutoCloseable {
-    /** Where it listens: {@code ADDRESS:PORT}, or a path. */
+    /** Returns the listen address: {@code ADDRESS:PORT}, or the path of a Unix domain socket. */
     String text() throws IOException;
 
     @Override

@@ -13,17 +13,18 @@ import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way into a network as a person asks for it.
+ * A request to forward traffic from the host into an overlay network.
  *
- * @param listen where it begins on the host; null: at a Unix domain socket that only this program's user gets at
- * @param target where it leads; null: where each client says, by SOCKS
- * @param isUdp datagrams, and no connections
+ * @param listen the listen address on the host, or null for a Unix domain socket that only the current user can access
+ * @param target the destination, or null for a SOCKS proxy, where each client chooses its own
+ * @param isUdp whether to forward UDP datagrams instead of TCP connections
  */
 public record ForwardingSpec(
         @Nullable HostPort listen, @Nullable HostPort target, boolean isUdp) {
     public ForwardingSpec {
         if (target != null && target.port() == 0) {
-            throw new BadInput("\"to\" \"" + target.host() + "\": the port is missing, as in web:80");
+            throw new BadInput(
+                    "\"to\" \"" + target.host() + "\": the port is missing: expected an address such as web:80");
         }
         if (isUdp && (listen == null || target == null)) {
             throw new BadInput("\"udp\" needs both \"listen\" and \"to\"");
@@ -31,11 +32,11 @@ public record ForwardingSpec(
     }
 
     /**
-     * Reads what people type.
+     * Parses addresses from user input.
      *
-     * @param listen {@code HOST:PORT}, or a port alone, which is one of the host itself: nobody else gets at it then
+     * @param listen {@code HOST:PORT}, or just a port, which binds to the loopback interface
      * @param target {@code HOST:PORT}
-     * @throws BadInput if one of them is wrong
+     * @throws BadInput if either address is invalid
      */
     public static ForwardingSpec parse(@Nullable String listen, @Nullable String target, boolean isUdp) {
         return new ForwardingSpec(port("listen", listen), port("to", target), isUdp);
@@ -55,11 +56,11 @@ public record ForwardingSpec(
     }
 
     /**
-     * Opens it, in the network namespace of the calling thread.
+     * Starts forwarding. The listener is opened in the network namespace of the calling thread.
      *
-     * @param endpoint dials for it, with its sockets
-     * @param troubles gets a line for whatever does not get through, from any thread
-     * @throws BadInput if the host does not have the address, or the port is taken
+     * @param endpoint the overlay endpoint whose sockets connect to the target
+     * @param troubles receives a message for each forwarding failure; may be called from any thread
+     * @throws BadInput if the listen address is not local or the port is in use
      */
     public Forwarding open(Endpoint endpoint, Consumer<String> troubles) {
         try {
@@ -75,7 +76,7 @@ public record ForwardingSpec(
         } catch (IOException e) {
             String todo =
                     e instanceof BindException && String.valueOf(e.getMessage()).contains("in use")
-                            ? ": choose another port, or 0 for any that is free"
+                            ? ": choose another port, or 0 for any free port"
                             : "";
             throw new BadInput((listen == null ? "" : "\"listen\" \"" + listen + "\": ") + OneLine.of(e) + todo, e);
         }

@@ -6,15 +6,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node that leads connections from this host into a network, until it is closed. */
+/** A node that forwards connections from this host into an overlay network until it is closed. */
 public interface LeadingNode extends Closeable {
     /**
-     * Opens a way, and returns when the node ends.
+     * Starts forwarding and blocks until the node stops.
      *
-     * @param listen as in {@link ForwardingSpec#parse}, and so are the next two
-     * @param onStart gets where the way begins, and the name of the network
-     * @param troubles gets a line for whatever does not get through
-     * @throws io.dunlin.daemon.errors.BadInput if that cannot be
+     * @param listen the listen address; this and the next two parameters are as in {@link ForwardingSpec#parse}
+     * @param onStart receives the bound listen address and the name of the network
+     * @param troubles receives a message for each forwarding failure
+     * @throws io.dunlin.daemon.errors.BadInput if forwarding cannot be started with these arguments
      */
     void forward(
             @Nullable String listen,

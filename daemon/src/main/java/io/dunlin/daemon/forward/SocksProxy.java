@@ -16,7 +16,9 @@ import java.nio.charset.StandardCharsets;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Goes where each client asks for by SOCKS 5 (RFC 1928): it may connect, and names itself to nobody. */
+/**
+ * A SOCKS 5 proxy (RFC 1928) into the overlay network. It supports only the CONNECT command, without authentication.
+ */
 public record SocksProxy(SocketFactory overlay) implements Way {
     private static final byte VERSION = 5;
     private static final int CONNECT = 1;
@@ -29,7 +31,7 @@ public record SocksProxy(SocketFactory overlay) implements Way {
     private static final byte NO_AUTHENTICATION = 0;
     private static final byte NO_METHOD = (byte) 0xff;
 
-    // What it answers (RFC 1928 section 6)
+    // Reply codes (RFC 1928 section 6)
     private static final byte DONE = 0;
     private static final byte FAILED = 1;
     private static final byte NO_ROUTE = 3;
@@ -47,7 +49,7 @@ public record SocksProxy(SocketFactory overlay) implements Way {
             greet(in, out);
             target = target(in, out);
         } catch (EOFException e) {
-            throw new IOException("a SOCKS client has gone before it said what it wants", e);
+            throw new IOException("a SOCKS client disconnected before completing its request", e);
         }
         try {
             Socket workload = Way.to(target, overlay).dial(client);
@@ -62,20 +64,24 @@ public record SocksProxy(SocketFactory overlay) implements Way {
     private static void greet(DataInputStream in, OutputStream out) throws IOException {
         if (in.readByte() != VERSION) {
             throw new IOException(
-                    "a client speaks no SOCKS 5: set the program to \"socks5h\", which also has names looked up here");
+                    "a client did not use SOCKS 5: configure it for \"socks5h\", which also resolves names through the proxy");
         }
         var methods = new byte[in.readUnsignedByte()];
         in.readFully(methods);
         boolean isOpen = new String(methods, StandardCharsets.ISO_8859_1).indexOf(NO_AUTHENTICATION) >= 0;
         out.write(new byte[] {VERSION, isOpen ? NO_AUTHENTICATION : NO_METHOD});
         if (!isOpen) {
-            throw new IOException("a SOCKS client wants to say who it is: leave out user and password");
+            throw new IOException(
+                    "a SOCKS client requires authentication, which is not supported: omit the user name and password");
         }
     }
 
-    /** Reads what a client wants to reach, to its end: a connection that is closed with unread bytes takes the answer back. */
+    /**
+     * Reads the client's request and returns its destination. The request is read in full, because closing a socket
+     * with unread data resets the connection and discards the reply.
+     */
     private static HostPort target(DataInputStream in, OutputStream out) throws IOException {
-        in.readByte(); // the version again
+        in.readByte(); // protocol version
         int command = in.readUnsignedByte();
         in.readByte(); // reserved
         int kind = in.readUnsignedByte();
@@ -84,12 +90,12 @@ public record SocksProxy(SocketFactory overlay) implements Way {
                     case IPV4 -> IPV4_BYTES;
                     case IPV6 -> IPV6_BYTES;
                     case NAME -> in.readUnsignedByte();
-                    default -> throw refused(out, NO_SUCH_ADDRESS, "an address of kind " + kind);
+                    default -> throw refused(out, NO_SUCH_ADDRESS, "unsupported address type " + kind);
                 }];
         in.readFully(host);
         int port = in.readUnsignedShort();
         if (command != CONNECT) {
-            throw refused(out, NO_SUCH_COMMAND, "command " + command + ", and this proxy only connects");
+            throw refused(out, NO_SUCH_COMMAND, "unsupported command " + command + ": only CONNECT is supported");
         }
         try {
             return new HostPort(
@@ -104,7 +110,7 @@ public record SocksProxy(SocketFactory overlay) implements Way {
 
     private static IOException refused(OutputStream out, byte answer, String what) throws IOException {
         answer(out, answer);
-        return new IOException("a SOCKS client asks for " + what);
+        return new IOException("rejected a SOCKS request: " + what);
     }
 
     private static byte reason(@Nullable Throwable failure) {
@@ -116,7 +122,7 @@ public record SocksProxy(SocketFactory overlay) implements Way {
         };
     }
 
-    /** Says how it went, and that the proxy's own address is nobody's business: it is 0.0.0.0:0. */
+    /** Sends a reply. The bound address is always reported as 0.0.0.0:0. */
     private static void answer(OutputStream out, byte result) throws IOException {
         out.write(new byte[] {VERSION, result, 0, IPV4, 0, 0, 0, 0, 0, 0});
     }

@@ -24,7 +24,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A node of a cluster with one endpoint in memory. {@link #close} frees its address, and has it leave. Any thread. */
+/**
+ * A short-lived cluster node with one in-memory endpoint. {@link #close} releases its address and leaves the cluster.
+ * Thread-safe.
+ */
 public final class TemporaryNode implements LeadingNode {
     private static final long LOOK_SECONDS = 1;
     private static final int LOOK_FOR_NETWORKS_MILLIS = 50;
@@ -33,7 +36,7 @@ public final class TemporaryNode implements LeadingNode {
     private final OverlayNode node;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    // under this
+    // guarded by this
     private @Nullable Endpoint endpoint;
     private @Nullable Forwarding begun;
 
@@ -41,20 +44,20 @@ public final class TemporaryNode implements LeadingNode {
         this.node = node;
     }
 
-    /** Lets time pass until a node knows its cluster, and has keys with it. */
+    /** Waits until a node has discovered its peers and established keys with them. */
     @FunctionalInterface
     public interface Readiness {
         void await(OverlayNode node) throws InterruptedException;
     }
 
     /**
-     * Joins a cluster, and attaches an endpoint that is called like the node.
+     * Joins a cluster and attaches an endpoint with the same name as the node.
      *
-     * @param gossip of the node, with its name, seeds, and an address of this host to listen on, which its data path gets too
-     * @param network null: the only one that the cluster has
-     * @param steps gets a line for whatever takes time
-     * @throws BadInput if the cluster does not take the node, it has no such network, or no address is free there
-     * @throws IOException if nobody answers who could grant an address
+     * @param gossip the node's name, seeds and local listen address, which the data path also uses
+     * @param network the network to attach to, or null if the cluster has only one
+     * @param steps receives a progress message for each slow step
+     * @throws BadInput if the cluster rejects the node, or the network does not exist or has no free address
+     * @throws IOException if no node that can allocate an address responds
      */
     public static TemporaryNode join(
             GossipConfig gossip, @Nullable String network, Readiness readiness, Consumer<String> steps)
@@ -68,7 +71,7 @@ public final class TemporaryNode implements LeadingNode {
         try {
             readiness.await(started.node);
             started.attach(network, started.networks());
-            readiness.await(started.node); // for keys, where the network is encrypted
+            readiness.await(started.node); // wait for keys if the network is encrypted
             return started;
         } catch (IOException | RuntimeException | InterruptedException e) {
             started.close();
@@ -76,7 +79,10 @@ public final class TemporaryNode implements LeadingNode {
         }
     }
 
-    /** The networks of the cluster. A node may know other nodes a moment before it hears of these. */
+    /**
+     * Returns the networks of the cluster. It waits briefly, because a node may learn of its peers before it learns of
+     * their networks.
+     */
     private List<PoolsStatus.Network> networks() throws InterruptedException {
         List<PoolsStatus.Network> known = node.pools().networks();
         for (int i = 0; known.isEmpty() && i < LOOKS_FOR_NETWORKS; i++) {
@@ -91,9 +97,8 @@ public final class TemporaryNode implements LeadingNode {
     private synchronized void attach(@Nullable String asked, List<PoolsStatus.Network> there) throws IOException {
         PoolsStatus.Network known = choose(asked, there);
         if (known.isEncrypted() && node.keys().isEmpty()) {
-            throw new BadInput(
-                    "network " + known.name()
-                            + " is encrypted with keys that its nodes were given by hand: ask one of those nodes, without --join");
+            throw new BadInput("network " + known.name()
+                    + " is encrypted with static keys: omit --join and run the command on one of its nodes");
         }
         try {
             OverlayNetwork network = node.network(NetworkSpec.named(known.name()));
@@ -106,7 +111,7 @@ public final class TemporaryNode implements LeadingNode {
     private static PoolsStatus.Network choose(@Nullable String asked, List<PoolsStatus.Network> known) {
         String names = known.stream().map(PoolsStatus.Network::name).collect(Collectors.joining(", "));
         if (known.isEmpty()) {
-            throw new BadInput("the cluster has no network yet: \"overlay-node network create\" makes one");
+            throw new BadInput("the cluster has no network yet: create one with \"overlay-node network create\"");
         }
         if (asked == null) {
             if (known.size() > 1) {
@@ -117,10 +122,11 @@ public final class TemporaryNode implements LeadingNode {
         return known.stream()
                 .filter(each -> each.name().equals(asked))
                 .findFirst()
-                .orElseThrow(() -> new BadInput("the cluster has no network \"" + asked + "\": there are " + names));
+                .orElseThrow(
+                        () -> new BadInput("the cluster has no network \"" + asked + "\": expected one of " + names));
     }
 
-    /** Says as what the node has joined, for people. */
+    /** Returns a human-readable message with the node's name and addresses. */
     public synchronized String welcome() {
         Endpoint here = Optional.ofNullable(endpoint).orElseThrow();
         return "joined the cluster as node " + node.name() + ", with "
@@ -138,7 +144,7 @@ public final class TemporaryNode implements LeadingNode {
         var wanted = ForwardingSpec.parse(listen, target, isUdp);
         synchronized (this) {
             if (endpoint == null) {
-                return; // closed
+                return; // already closed
             }
             begun = wanted.open(endpoint, troubles);
             onStart.accept(begun.text(), node.networks().getFirst().spec().name());
@@ -150,21 +156,27 @@ public final class TemporaryNode implements LeadingNode {
         }
     }
 
-    /** Says once of each node that packets do not get there: a firewall or a router in between shows as nothing but connections that take too long. */
+    /**
+     * Reports each unreachable peer once. Otherwise, a firewall or router that drops the packets would show only as
+     * connection timeouts.
+     */
     private void watchPaths(Consumer<String> troubles) throws InterruptedException {
         var said = new HashSet<String>();
         while (!closed.await(LOOK_SECONDS, TimeUnit.SECONDS)) {
             for (PeerStatus peer : node.peers().all()) {
                 if (peer.path().state() == PeerPath.State.BLOCKED && said.add(peer.name())) {
                     troubles.accept("no packets pass between this host and node " + peer.name() + " at "
-                            + peer.path().vtep() + ": let UDP port "
-                            + node.config().port() + " through, both ways");
+                            + peer.path().vtep() + ": allow UDP port "
+                            + node.config().port() + " in both directions");
                 }
             }
         }
     }
 
-    /** Ends the way, frees the address, and says goodbye. Idempotent: who comes second returns when that is done. */
+    /**
+     * Stops forwarding, releases the address and leaves the cluster. Idempotent; a concurrent call blocks until the
+     * first has finished.
+     */
     @Override
     public synchronized void close() throws IOException {
         closed.countDown();

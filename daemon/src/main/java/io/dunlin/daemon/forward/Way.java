@@ -8,18 +8,18 @@ import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import javax.net.SocketFactory;
 
-/** Where connections to a port of the host go on to. */
+/** Opens the overlay connection for a client of a forwarded port. */
 @FunctionalInterface
 public interface Way {
     /**
      * Connects to the workload.
      *
-     * @param client may say which it wants
-     * @throws IOException why it does not get through, with the workload's name
+     * @param client the accepted connection, from which a proxy reads the destination
+     * @throws IOException if the connection fails; the message names the destination
      */
     Socket dial(SocketChannel client) throws IOException;
 
-    /** Always to the same target. */
+    /** Returns a dialer that always connects to the given target. */
     static Way to(HostPort target, SocketFactory overlay) {
         return _ -> {
             Socket socket = overlay.createSocket();

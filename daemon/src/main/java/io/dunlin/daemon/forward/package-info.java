@@ -1,4 +1,4 @@
-/** Ports of a host that lead into a network. */
+/** Port forwarding and a SOCKS proxy from the host into an overlay network. */
 @NullMarked
 package io.dunlin.daemon.forward;
 

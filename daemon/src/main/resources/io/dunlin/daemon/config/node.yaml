@@ -1,54 +1,54 @@
 node: host1
 dataPath:
-  address: 192.168.39.1      # this host's own, on the underlay, or its interface (eth0)
-  advertise: 203.0.113.1     # where others reach it, if not there: behind one-to-one NAT; default: as gossip
-  port: 4789                 # the same on all hosts
-  mtu: 1500                  # the underlay's; default: the interface's
+  address: 192.168.39.1      # this host's underlay address, or an interface name (eth0)
+  advertise: 203.0.113.1     # public address behind one-to-one NAT; default: same as gossip
+  port: 4789                 # UDP port; must be the same on all hosts
+  mtu: 1500                  # underlay MTU; default: the MTU of the interface
   socket: auto               # auto, linux (fast) or portable (any system)
-  workers: 1                 # threads of the data path; default: what suits the machine
-  offloads: true             # false: each packet crosses the kernel alone, several times slower
-  aead: auto                 # what encrypts: auto, ipsec-mb, openssl or jdk
-  maxFlows: 1048576          # connections through services held at once, 1024 to 16777216; 110 bytes each
-gossip:                      # finds the other nodes and their endpoints; without: only remotes
-  join: [192.168.39.2]       # members to join through, HOST[:PORT]; none: it waits to be joined
-  listen: 192.168.39.1:7946  # default: the data path's address
-  advertise: 203.0.113.1     # where others reach it, if not there
-  keyFile: /etc/dunlin/keys  # encrypts; base64 keys, one a line, the first one encrypts
-  profile: lan               # lan, wan or local: how often it asks; the same on all hosts
-  label: production          # the cluster's name; default: none
+  workers: 1                 # data-path threads; default: chosen for the machine
+  offloads: true             # GSO and GRO; false is several times slower
+  aead: auto                 # AES-GCM engine: auto, ipsec-mb, openssl or jdk
+  maxFlows: 1048576          # maximum tracked service connections, 1024 to 16777216; 110 bytes each
+gossip:                      # discovers nodes and endpoints; if omitted, only remotes are known
+  join: [192.168.39.2]       # seed members, HOST[:PORT]; if omitted, waits for others to join
+  listen: 192.168.39.1:7946  # default: the data-path address
+  advertise: 203.0.113.1     # address announced to other nodes; default: the listen address
+  keyFile: /etc/dunlin/keys  # gossip encryption keys in base64, one per line, primary key first
+  profile: lan               # probe timing: lan, wan or local; the same on all hosts
+  label: production          # cluster name; default: none
   compression: true
-keys:                        # of encrypted networks: with gossip.keyFile
-  every: 12h                 # how often new ones follow
-  ringFile: /var/lib/dunlin/ring   # the key ring, for the next start; default: none
-pools:                       # for networks without subnets, and endpoints without addresses
+keys:                        # key rotation for encrypted networks; requires gossip.keyFile
+  every: 12h                 # rotation interval
+  ringFile: /var/lib/dunlin/ring   # stores the key ring across restarts; default: none
+pools:                       # address pools for networks and endpoints without static addresses
   ranges: [10.20.0.0/16, 10.30.0.0/16]   # default: 10.0.0.0/8; the same on all hosts
-  maskLength: 26             # of each subnet; default: 24, of IPv6 64
-  exclude: [10.20.7.0/24]    # in use elsewhere
-  stateFile: /var/lib/dunlin/pools   # what was granted, for the next start; default: none
-  quarantine: 1m             # before a released address is another's
-  patience: 5s               # for the answer of a network's owner
-  reclaimAfter: 24h          # a failed node's addresses are its own as long
-names:                       # what workloads ask their network's gateway address for
-  upstream: [192.0.2.53]     # asked for names that no network knows; default: the host's /etc/resolv.conf; []: nobody
-  timeout: 5s                # for one server's answer
-  ttl: 5s                    # how long an answer may be kept
-  namespaceFiles: true       # a /etc/netns/NAME/resolv.conf for each namespace /run/netns/NAME that has none
-gateway:                     # what endpoints with a gateway reach beyond the overlay
-  allow: [0.0.0.0/0, "::/0"] # the default: everything
-  deny: [192.0.2.0/24]       # adds to link-local and cloud metadata addresses; default: nothing more
+  maskLength: 26             # prefix length of each subnet; default: 24 (IPv4), 64 (IPv6)
+  exclude: [10.20.7.0/24]    # ranges that are never allocated
+  stateFile: /var/lib/dunlin/pools   # stores allocations across restarts; default: none
+  quarantine: 1m             # delay before a released address is reused
+  patience: 5s               # timeout for allocation requests to a network's owner
+  reclaimAfter: 24h          # how long a failed node keeps its addresses
+names:                       # the DNS server on each network's gateway address
+  upstream: [192.0.2.53]     # servers for external names; default: from /etc/resolv.conf; []: none
+  timeout: 5s                # timeout per upstream server
+  ttl: 5s                    # TTL of DNS answers
+  namespaceFiles: true       # creates /etc/netns/NAME/resolv.conf for /run/netns/NAME if missing
+gateway:                     # external destinations that endpoints with a gateway may reach
+  allow: [0.0.0.0/0, "::/0"] # default: all destinations
+  deny: [192.0.2.0/24]       # denied in addition to link-local and cloud metadata addresses
 control: /run/dunlin/host1.sock    # default: ${XDG_RUNTIME_DIR:-/run}/dunlin/NAME.sock
-metrics: 127.0.0.1:9464      # where Prometheus and the like read /metrics; default: nowhere
-ui: 127.0.0.1:8642           # where browsers see a page about the node; default: nowhere
-docker: true                 # serves Docker as its network driver "dunlin"; default: false; docs/docker.md
-associations:                # keys for encrypted networks, by hand; docs/encryption.md
+metrics: 127.0.0.1:9464      # listen address for Prometheus /metrics; default: disabled
+ui: 127.0.0.1:8642           # listen address of the web UI; default: disabled
+docker: true                 # runs the Docker network driver "dunlin"; default: false; docs/docker.md
+associations:                # static IPsec keys for encrypted networks; docs/encryption.md
   - peer: 192.168.39.2
-    port: 4500               # where it takes ESP; default: the data path's port
+    port: 4500               # the peer's UDP port for ESP; default: the data-path port
     out:
       spi: 0x1001
       keyFile: /etc/dunlin/out.key
-      extended: true         # 64-bit sequence numbers, as on the other side
-      first: 1               # the sequence number to begin with
-      packets: 4294967295    # after which it ends; default: all numbers
+      extended: true         # 64-bit sequence numbers, must match the peer
+      first: 1               # initial sequence number
+      packets: 4294967295    # lifetime in packets; default: all sequence numbers
     in:
       spi: 0x80000001
       keyFile: /etc/dunlin/in.key
@@ -59,34 +59,34 @@ networks:
     vni: 4096                # 1 to 16777215, the same on all hosts; default: from the pool
     subnets: [10.0.0.0/24, "fd00:a::/64"]   # default: from the pools
     encrypted: true          # default: false; the same on all hosts
-    internal: true           # default: false; names it does not know are not asked for elsewhere
+    internal: true           # default: false; true: DNS queries are not forwarded upstream
     gateway: false           # true: endpoints reach the outside through this node, unless they have a default route
-    mtu: 1408                # default: what the underlay leaves
+    mtu: 1408                # default: the underlay MTU minus the encapsulation overhead
     endpoints:               # attached on this host
       - name: web.1
-        addresses: [10.0.0.2, "fd00:a::2"]   # default: one of each subnet
-        namespace: /run/netns/web1   # or pid; neither: the node's own
+        addresses: [10.0.0.2, "fd00:a::2"]   # default: one per subnet
+        namespace: /run/netns/web1   # or pid; default: the node's own namespace
         device: eth0                 # default: dunlin0
-        routes: [0.0.0.0/0]          # besides the subnets
-        gateway: false               # default: as the network; true: also where it has a default route
-        service: web                 # the one it stands behind; default: none
-        weight: 2                    # its share of new connections; default: 1
+        routes: [0.0.0.0/0]          # routes in addition to the subnets
+        gateway: false               # default: the network's setting; true: even with a default route
+        service: web                 # the service that this endpoint is a backend of; default: none
+        weight: 2                    # relative share of new connections; default: 1
       - name: batch.1
-        pid: 1234                    # a process, in whose namespace it is
-    services:                # made with each start; the same on several hosts is one service
+        pid: 1234                    # uses the network namespace of this process
+    services:                # created at startup; identical definitions on several hosts form one service
       - name: web
         ports: [80:8080, 53/udp]     # default: all
-        publish: [8088:80]           # ports of this host that lead to it; default: none
-        vips: [10.0.0.80]            # default: one of each subnet
+        publish: [8088:80]           # host ports forwarded to the service; default: none
+        vips: [10.0.0.80]            # default: one per subnet
         mode: vip                    # or dnsrr: no virtual IP
         strategy: round-robin        # or least-flows, client-hash
         preferLocal: true            # default: false
-        health: tcp:8080             # or udp:PORT; default: attached is healthy
+        health: tcp:8080             # or udp:PORT; default: no health check
         healthInterval: 5s
         healthTimeout: 2s
         healthRetries: 3
-    remotes:                 # behind VTEPs that gossip does not tell of, as Linux's own
+    remotes:                 # static endpoints behind VTEPs without gossip, such as Linux VXLAN devices
       - name: web.2
         addresses: [10.0.0.3]
         vtep: 192.168.39.2
-        mac: "02:42:0a:00:00:03"     # default: what Dunlin's nodes use
+        mac: "02:42:0a:00:00:03"     # default: derived from the address, as on Dunlin nodes

@@ -11,14 +11,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Has a node keep up the networks that Docker wants, beside those of its file and of commands. */
+/**
+ * Adds the networks that Docker uses to the node's desired state, alongside those from the configuration file and from
+ * commands.
+ */
 final class DockersNetworks implements Participation {
     private static final String DOCKER = "Docker";
 
     private final NetworkReconciler networks;
     private final io.dunlin.node.reconcile.Participation participation;
 
-    /** Networks that the node takes part in for Docker alone. */
+    /** The networks that the node has joined only for Docker. */
     private final Set<String> joined = ConcurrentHashMap.newKeySet();
 
     DockersNetworks(NetworkReconciler networks, io.dunlin.node.reconcile.Participation participation) {
@@ -37,11 +40,11 @@ final class DockersNetworks implements Participation {
             var _ = networks.change(wanted -> joined(wanted, network));
         } catch (RejectedStateException e) {
             networks.letGo(network.name(), DOCKER);
-            joined.remove(network.name()); // a command may make it, and then it stays when Docker leaves it
+            joined.remove(network.name()); // if a command creates the network later, it must remain when Docker leaves
             throw new IllegalStateException(DesiredState.toCommand(e).getMessage(), e);
         }
         return networks.network(network.name())
-                .orElseThrow(() -> new IOException("network " + network.name() + " is being left"));
+                .orElseThrow(() -> new IOException("network " + network.name() + " is being removed from this node"));
     }
 
     private DesiredState joined(DesiredState wanted, NetworkSpec network) {
