@@ -58,7 +58,7 @@ final class ContainerServices {
             }
         }
         List<String> called = services.stream().map(ServiceSpec::name).toList();
-        // leave a container without aliases alone: its services may be assigned elsewhere
+        // skip a container without aliases, because its services may be assigned elsewhere
         if (!called.isEmpty() || !before.services().isEmpty()) {
             network.services().assign(container.name(), called);
         }

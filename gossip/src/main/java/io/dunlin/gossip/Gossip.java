@@ -217,7 +217,7 @@ public final class Gossip implements AutoCloseable {
 
     /**
      * Returns whether the first attempt to contact each configured seed has succeeded or failed. Until then, a member
-     * that knows no other members cannot assume that it is alone.
+     * that knows no other members cannot assume that it is the only one.
      */
     public boolean hasCalledSeeds() {
         return hasCalledSeeds || config.seeds().isEmpty();

@@ -209,9 +209,9 @@ class TableStoreTest {
     void refusesOwnRowsBeyondItsLimitsAndSaysWhy() {
         IntStream.range(0, 5).forEach(i -> store.put("t", "k" + i, Bytes.utf8("v"), 0));
         assertThat(store.put("t", "k5", Bytes.utf8("v"), 0))
-                .isEqualTo(new PutResult.Refused("this member has 5 rows of 5"));
+                .isEqualTo(new PutResult.Refused("this member has 5 rows, and the limit per member is 5"));
         assertThat(store.put("t", "k1", Bytes.wrap(new byte[90]), 0))
-                .isEqualTo(new PutResult.Refused("rows take 15 bytes of 100, and this one 92"));
+                .isEqualTo(new PutResult.Refused("the tables use 15 bytes of 100, and this row needs 92"));
         assertThat(store.put("t", "k1", Bytes.utf8("w"), 0)).isInstanceOf(PutResult.Accepted.class);
         tell("a", 1, 0, row("a1", 1, ""), row("a2", 2, ""), row("a3", 3, ""));
         store.remove("t", "k0", 0);

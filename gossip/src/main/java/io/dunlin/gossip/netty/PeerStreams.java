@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks inbound streams, and decides which one to evict when stream slots or memory run out. An attacker could open
  * many streams and never complete them, so a new stream is not rejected merely because all slots are taken. A stream is
  * evicted in favor of an address that uses less than half as much as its own address does. A stream that has been
- * incomplete for {@value #GRACE_SECONDS} s is evicted in favor of any address that uses no more. Genuine members send
+ * incomplete for {@value #GRACE_SECONDS} s is evicted in favor of any address that uses at most as much. Genuine members send
  * their messages promptly. When many connect at once, each uses about the same amount, so they are served in arrival
  * order.
  *
