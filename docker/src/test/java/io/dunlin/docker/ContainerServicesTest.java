@@ -66,7 +66,7 @@ class ContainerServicesTest {
         assertThat(MeshPorts.isShared(port(IpProtocol.SCTP, 5000))).isFalse();
         assertThatThrownBy(() ->
                         services.serve(network, web.ports(List.of(port(IpProtocol.TCP, 7946))), true, () -> true))
-                .hasMessageContaining("7946/tcp is what nodes themselves listen at");
+                .hasMessageContaining("7946/tcp is reserved for traffic between nodes");
         List<PortMapping> many = IntStream.range(8000, 8010)
                 .mapToObj(number -> port(IpProtocol.TCP, number))
                 .toList();

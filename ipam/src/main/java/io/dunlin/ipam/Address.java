@@ -43,8 +43,7 @@ public record Address(long high, long low) implements Comparable<Address> {
                 // rejected below, with the same message as any other invalid text
             }
         }
-        return Invalid.because(
-                "not an IP address: " + Invalid.quote(text) + " (expected, for example, 10.0.0.2 or fd00::2)");
+        return Invalid.because("not an IP address: " + Invalid.quote(text) + " (like 10.0.0.2 or fd00::2)");
     }
 
     /**

@@ -42,8 +42,7 @@ public record Subnet(Address base, int prefix) implements Comparable<Subnet> {
     public static Result<Subnet> read(String text) {
         Matcher matcher = TEXT.matcher(text);
         if (!matcher.matches()) {
-            return Invalid.because(
-                    "not a subnet: " + Invalid.quote(text) + " (expected, for example, 10.0.0.0/24 or fd00::/64)");
+            return Invalid.because("not a subnet: " + Invalid.quote(text) + " (like 10.0.0.0/24 or fd00::/64)");
         }
         int prefix = Integer.parseInt(matcher.group(2));
         return switch (Address.read(matcher.group(1))) {

@@ -144,12 +144,12 @@ class IpamConfigTest {
             10.0.0.1/24   | 10.0.0.1/24 has host bits set: did you mean 10.0.0.0/24?
             fd00::1/64    | fd00::1/64 has host bits set: did you mean fd00::/64?
             10.0.0.0/33   | prefix length /33 of 10.0.0.0 is out of range: expected 0 to 32
-            10.0.0.0      | not a subnet: "10.0.0.0" (expected, for example, 10.0.0.0/24 or fd00::/64)
-            10.0.0.0/024  | not a subnet: "10.0.0.0/024" (expected, for example, 10.0.0.0/24 or fd00::/64)
-            10.0.0/24     | not an IP address: "10.0.0" (expected, for example, 10.0.0.2 or fd00::2)
-            010.0.0.0/24  | not an IP address: "010.0.0.0" (expected, for example, 10.0.0.2 or fd00::2)
-            fe80::1%1/64  | not an IP address: "fe80::1%1" (expected, for example, 10.0.0.2 or fd00::2)
-            host/24       | not an IP address: "host" (expected, for example, 10.0.0.2 or fd00::2)
+            10.0.0.0      | not a subnet: "10.0.0.0" (like 10.0.0.0/24 or fd00::/64)
+            10.0.0.0/024  | not a subnet: "10.0.0.0/024" (like 10.0.0.0/24 or fd00::/64)
+            10.0.0/24     | not an IP address: "10.0.0" (like 10.0.0.2 or fd00::2)
+            010.0.0.0/24  | not an IP address: "010.0.0.0" (like 10.0.0.2 or fd00::2)
+            fe80::1%1/64  | not an IP address: "fe80::1%1" (like 10.0.0.2 or fd00::2)
+            host/24       | not an IP address: "host" (like 10.0.0.2 or fd00::2)
             """)
     void aSubnetIsReadStrictly(String text, String message) {
         assertThat(Subnet.read(text) instanceof Refused<Subnet>(Refusal why) ? why.message() : "read")
