@@ -80,11 +80,11 @@ class PageNamespaceTest {
             assertThat(browser.evaluate("document.documentElement.scrollWidth <= innerWidth"))
                     .isEqualTo("true");
 
-            // it is there and says nothing, as behind a tunnel that has lost its other end
+            // a stopped process accepts connections but never responds, like a dead tunnel
             Program.run(Duration.ofSeconds(10), List.of("kill", "-STOP", node.pid() + ""))
                     .orFail();
             await(() -> browser.evaluate("document.getElementById('health').textContent")
-                    .equals("The node does not answer"));
+                    .equals("The node is not responding"));
         }
     }
 }

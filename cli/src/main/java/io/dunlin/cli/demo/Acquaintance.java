@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Asks a running node whom it can reach in the encrypted network by now. */
+/** Polls a running node until it can reach all peers in the encrypted network. */
 final class Acquaintance {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration BETWEEN = Duration.ofMillis(250);
@@ -24,10 +24,10 @@ final class Acquaintance {
     }
 
     /**
-     * Waits until the node knows the endpoints of so many nodes, one each, and has keys to send to the others.
+     * Waits until the node knows one endpoint for each of the given number of nodes, and has keys for all its peers.
      *
-     * @return the endpoints' addresses by their names
-     * @throws IOException if that takes longer than a minute; the message has what it knows
+     * @return the addresses of the endpoints, by endpoint name
+     * @throws IOException if this takes longer than a minute; the message reports the progress so far
      */
     Map<String, List<String>> await(int nodes) throws IOException {
         long began = System.nanoTime();

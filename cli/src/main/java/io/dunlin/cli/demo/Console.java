@@ -5,22 +5,27 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 
 /**
- * Gives {@code overlay-node}'s commands on the demo's hosts, and shows them as a person types them there. They run inside this JVM, because starting
- * one for each command would take longer than all that they do. Any thread may {@link #run} them; one thread shows them.
+ * Runs {@code overlay-node} commands against the demo's hosts and prints them as a user would type them. The commands
+ * run inside this JVM, because starting a JVM for each would take longer than the commands themselves. {@link #run} is
+ * thread-safe; printing is confined to one thread.
  */
 final class Console {
     private final OverlayNodeProgram program;
     private final HostNodes nodes;
     private final DemoReport report;
 
-    /** @param nodes know the control socket of each host's node */
+    /**
+     * Creates a console.
+     *
+     * @param nodes provides the control socket of each host's node
+     */
     Console(OverlayNodeProgram program, HostNodes nodes, DemoReport report) {
         this.program = program;
         this.nodes = nodes;
         this.report = report;
     }
 
-    /** Shows a command and runs it. */
+    /** Prints a command and runs it. */
     void type(String host, String command) throws IOException {
         show(host, command);
         var _ = run(host, command);
@@ -31,10 +36,10 @@ final class Console {
     }
 
     /**
-     * Runs a command without showing it, and returns what it prints.
+     * Runs a command without printing it, and returns its standard output.
      *
-     * @param command what follows {@code overlay-node}; no argument may have blanks
-     * @throws IOException if it fails; the message has what it said
+     * @param command the arguments of {@code overlay-node}, separated by spaces; no argument may contain a space
+     * @throws IOException if the command fails; the message includes its standard error
      */
     String run(String host, String command) throws IOException {
         String whole = command + " --control " + nodes.control(host);

@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 
-/** The demo from its first line to its last: puts the hosts up, makes a swarm of their nodes, uses it, and takes it all down. */
+/**
+ * Runs the demo: creates the hosts, forms a swarm from their nodes, sends traffic through it, and removes everything.
+ */
 public final class Demo {
     private final Options options;
     private final OverlayNodeProgram program;
@@ -20,15 +22,19 @@ public final class Demo {
     private final DemoReport report;
 
     /**
-     * What the user asked for.
+     * The command-line options of the demo.
      *
-     * @param json file for the results
-     * @param keep stay up until a signal comes
-     * @param megabytes how much the large transfer carries
+     * @param json the file to write the results to
+     * @param keep whether to keep running until a signal arrives
+     * @param megabytes the size of the large transfer, in megabytes
      */
     public record Options(Optional<Path> json, boolean keep, int megabytes, String version) {}
 
-    /** @param program what runs the commands that the demo shows */
+    /**
+     * Creates the demo.
+     *
+     * @param program runs the commands that the demo prints
+     */
     public Demo(Options options, OverlayNodeProgram program, PrintWriter out, Charset terminal) {
         this.options = options;
         this.program = program;
@@ -39,14 +45,14 @@ public final class Demo {
     /**
      * Runs the demo.
      *
-     * @return whether everything held
-     * @throws BadInput this machine lacks something
+     * @return whether all checks passed
+     * @throws BadInput if this machine does not meet a requirement
      */
     public boolean run() throws IOException, InterruptedException {
         long began = System.nanoTime();
         int abandoned = Lab.removeAbandoned();
         if (abandoned > 0) {
-            out.println("removed what " + abandoned + " killed demo(s) had left");
+            out.println("cleaned up after " + abandoned + " killed demo(s)");
         }
         var lab = Lab.open();
         var hook = new Thread(() -> closeInHook(lab));
@@ -57,20 +63,20 @@ public final class Demo {
             var nodes = use(lab, topology);
             report.table();
             out.println();
-            out.println((report.held() ? "All held" : "NOT ALL HELD") + ", "
+            out.println((report.held() ? "All checks passed" : "SOME CHECKS FAILED") + ", "
                     + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s.");
             if (options.json().isPresent()) {
                 report.write(options.json().get(), options.version());
             }
             if (options.keep()) {
                 new LookAround(lab, topology, nodes).print(out);
-                new CountDownLatch(1).await(); // until a signal comes, and the hook with it
+                new CountDownLatch(1).await(); // block until a signal runs the shutdown hook
             }
         } catch (IOException e) {
             if (!lab.isStopped()) {
                 throw e;
             }
-            return false; // a signal ended it; the hook cleans up, and the JVM ends with the signal's code
+            return false; // stopped by a signal: the hook cleans up, and the JVM exits with the signal's status
         }
         return report.held();
     }
@@ -78,7 +84,7 @@ public final class Demo {
     private void closeInHook(Lab lab) {
         try {
             if (!lab.isClosed()) {
-                out.println("stopped: taking everything down");
+                out.println("stopped: cleaning up");
                 lab.stop();
             }
         } catch (IOException e) {
@@ -86,29 +92,30 @@ public final class Demo {
         }
     }
 
-    /** Puts everything up and uses it. */
+    /** Sets up the hosts and the swarm, and runs all checks. */
     private HostNodes use(Lab lab, Topology topology) throws IOException {
         out.println(new NetworkMap(topology).text());
         report.heading(
-                "Putting up hosts and wires, in namespaces " + lab.namespaces().named("*"));
+                "Creating hosts and links in namespaces " + lab.namespaces().named("*"));
         topology.build();
-        report.step("switch, hosts, workloads; " + topology.kernel().name() + " behind Linux's own VXLAN device");
+        report.step(
+                "created the switch, hosts and workloads; " + topology.kernel().name() + " uses a Linux VXLAN device");
         var nodes = new HostNodes(lab, topology);
         nodes.start();
-        report.step(topology.onNodes().size() + " nodes run, each a process of its own: overlay-node run; those of "
+        report.step(topology.onNodes().size() + " nodes started as separate processes (overlay-node run); "
                 + topology.workers().stream().map(Topology.Workload::host).collect(Collectors.joining(" and "))
-                + " have a file, for the network " + Topology.OPEN);
+                + " have a configuration file for network " + Topology.OPEN);
 
         var console = new Console(program, nodes, report);
         var swarm = new SwarmSetup(lab, topology, nodes, console);
-        report.heading("The nodes become a swarm");
+        report.heading("Forming a swarm");
         long began = System.nanoTime();
         swarm.gather();
-        report.step("three managers and two workers, after " + seconds(began) + " s");
-        report.heading("An encrypted network, and a service in it");
+        report.step("three managers and two workers ready after " + seconds(began) + " s");
+        report.heading("Creating an encrypted network and a service");
         began = System.nanoTime();
         var endpoints = swarm.connect();
-        report.step("every node has addresses, and keys for all others, after " + seconds(began) + " s");
+        report.step("every node has addresses and keys for all peers after " + seconds(began) + " s");
 
         var traffic = new Traffic(lab, topology, endpoints, options.megabytes(), report);
         traffic.run();
@@ -126,8 +133,8 @@ public final class Demo {
         long needed = (options.megabytes() + Traffic.SMALL_MEGABYTES) * 1_000_000L;
         long free = Files.getFileStore(directory).getUsableSpace();
         if (free < needed) {
-            throw new BadInput("the demo needs " + needed / 1_000_000 + " MB in " + directory.getParent() + ", and "
-                    + free / 1_000_000 + " MB are free: ask for less with --megabytes");
+            throw new BadInput("the demo needs " + needed / 1_000_000 + " MB in " + directory.getParent()
+                    + ", but only " + free / 1_000_000 + " MB are free: use a smaller --megabytes");
         }
     }
 }

@@ -12,14 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** What was tried, and what was seen: a line for each as it happens, a table at the end, the same as JSON. One thread. */
+/**
+ * Reports the results of the checks: one line as each finishes, a table at the end, and optionally a JSON file. Not
+ * thread-safe.
+ */
 final class DemoReport {
     private final PrintWriter out;
     private final boolean ticks;
     private final List<Result> shown = new ArrayList<>();
     private final List<Result> results = new ArrayList<>();
 
-    /** How a check went. */
+    /** The outcome of a check. {@code HELD} means that it passed. */
     enum Verdict {
         @JsonProperty("held")
         HELD,
@@ -30,10 +33,10 @@ final class DemoReport {
     }
 
     /**
-     * One check.
+     * The result of one check.
      *
-     * @param program what carried it out
-     * @param seen what it said: figures if it held, else why not
+     * @param program the program that performed the check
+     * @param seen the measurements if the check passed, otherwise the reason
      */
     record Result(String check, String from, String to, String program, Verdict verdict, String seen) {}
 
@@ -44,7 +47,7 @@ final class DemoReport {
         this.ticks = terminal.newEncoder().canEncode("✓✗");
     }
 
-    /** A step that is no check: something was put up. */
+    /** Prints a completed setup step. */
     void step(String text) {
         out.println("  " + mark(Verdict.HELD) + " " + text);
     }
@@ -54,14 +57,14 @@ final class DemoReport {
         out.println(text);
     }
 
-    /** Says what could be better; nothing if {@code text} is empty. */
+    /** Prints a hint, unless {@code text} is empty. */
     void hint(String text) {
         if (!text.isEmpty()) {
             out.println("  (" + text + ")");
         }
     }
 
-    /** Shows a command that is given on a host. */
+    /** Prints a command with the prompt of the host that runs it. */
     void command(String host, String text) {
         out.println("  " + host + "$ " + text);
     }
@@ -71,10 +74,10 @@ final class DemoReport {
     }
 
     /**
-     * Adds several checks that people see as one.
+     * Adds several results that are printed as one line.
      *
-     * @param together what people see
-     * @param each what scripts get
+     * @param together the summary for the terminal
+     * @param each the individual results for the JSON report
      */
     void add(Result together, List<Result> each) {
         shown.add(together);
@@ -103,7 +106,7 @@ final class DemoReport {
                 Result::to,
                 Result::program,
                 Result::seen);
-        List<String> titles = List.of("", "CHECK", "FROM", "TO", "PROGRAM", "SEEN");
+        List<String> titles = List.of("", "CHECK", "FROM", "TO", "PROGRAM", "RESULT");
         var widths = new int[columns.size()];
         for (int i = 0; i < widths.length; i++) {
             var column = columns.get(i);
@@ -131,7 +134,7 @@ final class DemoReport {
         out.println(line.toString().stripTrailing());
     }
 
-    /** Writes the results for scripts. */
+    /** Writes the results as JSON. */
     void write(Path file, String version) throws IOException {
         var mapper =
                 JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();

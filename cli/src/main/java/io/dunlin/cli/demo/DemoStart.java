@@ -6,14 +6,18 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What comes before the demo: whether this machine has what it takes, and a user namespace for whoever is not root. */
+/** Checks the demo's requirements and launches it, inside a user namespace if the user is not root. */
 public final class DemoStart {
     private final Demo.Options options;
     private final OverlayNodeProgram program;
     private final PrintWriter out;
     private final PrintWriter err;
 
-    /** @param program what runs the commands that the demo shows */
+    /**
+     * Creates the launcher.
+     *
+     * @param program runs the commands that the demo prints
+     */
     public DemoStart(Demo.Options options, OverlayNodeProgram program, PrintWriter out, PrintWriter err) {
         this.options = options;
         this.program = program;
@@ -22,7 +26,7 @@ public final class DemoStart {
     }
 
     /**
-     * Runs the demo where and as whom it can be run.
+     * Runs the demo, directly as root and otherwise in a user namespace.
      *
      * @return the exit code
      */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** A workload fetches a file from another one's web server, and the hash of what arrives is compared with that of the file. */
+/** Downloads a file from one workload's web server to another workload, and verifies its SHA-256 hash. */
 final class FetchCheck {
     static final int HTTP_PORT = 8080;
 
@@ -26,10 +26,10 @@ final class FetchCheck {
     }
 
     String hint() {
-        return curl ? "" : "curl is not installed, so the JDK's HTTP client stands in (apt-get install curl)";
+        return curl ? "" : "curl is not installed; using the JDK's HTTP client instead (apt-get install curl)";
     }
 
-    /** The JDK's web server over {@code directory}, in a workload's namespace. */
+    /** Starts the JDK's web server for {@code directory} in a workload's namespace. */
     ServerProcess serve(Topology.Workload at, int port, Path directory, Path errors) throws IOException {
         var command = Jvm.compilingLittle(
                 Jvm.module("jdk.httpserver", "-b", "::", "-p", Integer.toString(port), "-d", directory.toString()));
@@ -42,9 +42,9 @@ final class FetchCheck {
     }
 
     /**
-     * Fetches a file as fast as it goes.
+     * Downloads a file at full speed and reports the result.
      *
-     * @param address one of {@code to}'s
+     * @param address an address of {@code to}
      * @param file a file in the directory that {@code to} serves
      */
     void run(String check, Topology.Workload from, Topology.Workload to, String address, Path file, DemoReport report)
@@ -52,7 +52,11 @@ final class FetchCheck {
         report.add(fetch(check, from, to, address, file, 0));
     }
 
-    /** @param pace the most bytes a second; 0: as fast as it goes */
+    /**
+     * Downloads a file and returns the result.
+     *
+     * @param pace the rate limit in bytes per second, or 0 for unlimited
+     */
     Result fetch(String check, Topology.Workload from, Topology.Workload to, String address, Path file, int pace)
             throws IOException {
         String host = address.contains(":") ? "[" + address + "]" : address;
@@ -86,7 +90,7 @@ final class FetchCheck {
                                 ? amount(Long.parseLong(figures.group(1)), Double.parseDouble(figures.group(2))) + ", "
                                 : "")
                         + "SHA-256 equal " + sent.substring(0, 8)
-                : (measured ? "SHA-256 " + sent.substring(0, 8) + " sent, " + arrived + " arrived; " : "")
+                : (measured ? "SHA-256 " + sent.substring(0, 8) + " sent, " + arrived + " received; " : "")
                         + outcome.lastWords();
         return new Result(check, from.name(), to.name(), program, equal ? Verdict.HELD : Verdict.FAILED, seen);
     }

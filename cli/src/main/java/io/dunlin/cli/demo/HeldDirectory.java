@@ -21,11 +21,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A directory of our own whose lock is held as long as this process lives. So the next demo can tell what a dead one left from what a
- * running one uses, which a process id, soon given to another, cannot.
+ * A private directory that stays locked while this process runs. The lock lets a later demo distinguish the leftovers
+ * of a dead demo from the files of a running one, which a process ID cannot do because IDs are reused.
  *
- * <p>It may lie where everybody can make directories of such names, and links, while the demo runs as root. So nothing is looked at or deleted by its
- * path, but from one open directory to the next, without following links, and only where the directory is not somebody else's.
+ * <p>The demo runs as root, and the parent directory may be world-writable, so other users can plant directories and
+ * symbolic links in it. Files are therefore accessed only relative to an open directory, without following links, and
+ * only if the directory is not owned by another user.
  */
 final class HeldDirectory implements AutoCloseable {
     private static final Path LOCK = Path.of("lock");
@@ -38,7 +39,9 @@ final class HeldDirectory implements AutoCloseable {
         this.lock = lock;
     }
 
-    /** Makes a new directory {@code name} in {@code parent}, or {@code name.2} and so on where that is taken. */
+    /**
+     * Creates and locks the directory {@code name} in {@code parent}, or {@code name.2} and so on if the name is taken.
+     */
     static HeldDirectory create(Path parent, String name) throws IOException {
         var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
         Files.createDirectories(parent);
@@ -66,7 +69,10 @@ final class HeldDirectory implements AutoCloseable {
         return path.getFileName().toString();
     }
 
-    /** The directories in {@code parent} that begin with {@code prefix}, belong to us, and that nobody holds any more. */
+    /**
+     * Returns the unlocked directories in {@code parent} that start with {@code prefix} and are not owned by another
+     * user.
+     */
     static List<Path> abandoned(Path parent, String prefix) throws IOException {
         var found = new ArrayList<Path>();
         if (!Files.isDirectory(parent)) {
@@ -85,7 +91,7 @@ final class HeldDirectory implements AutoCloseable {
 
     private static boolean isAbandoned(SecureDirectoryStream<Path> parent, Path name) {
         try (var directory = parent.newDirectoryStream(name, NOFOLLOW_LINKS)) {
-            // a pipe would hold up whoever opens it
+            // require a regular file, because opening a FIFO would block
             return isOurs(directory)
                     && directory
                             .getFileAttributeView(LOCK, BasicFileAttributeView.class, NOFOLLOW_LINKS)
@@ -93,7 +99,7 @@ final class HeldDirectory implements AutoCloseable {
                             .isRegularFile()
                     && isFree(directory);
         } catch (IOException | OverlappingFileLockException e) {
-            return false; // no directory, somebody else's, or being made or removed just now
+            return false; // not a directory, owned by another user, or being created or removed
         }
     }
 
@@ -109,29 +115,32 @@ final class HeldDirectory implements AutoCloseable {
     }
 
     /**
-     * Deletes a directory with all that is in it. Links in it are deleted, and what they lead to is not.
+     * Deletes a directory recursively, without following symbolic links.
      *
-     * @throws IOException if it is somebody else's, or a link
+     * @throws IOException if the directory is owned by another user or is a symbolic link
      */
     static void delete(Path directory) throws IOException {
         Path path = directory.toAbsolutePath();
         try (var parent = open(path.resolveSibling("."));
                 var own = parent.newDirectoryStream(path.getFileName(), NOFOLLOW_LINKS)) {
             if (!isOurs(own)) {
-                throw new IOException("directory " + directory + " is somebody else's: it stays");
+                throw new IOException("directory " + directory + " is owned by another user and was not deleted");
             }
             empty(own);
             parent.deleteDirectory(path.getFileName());
         }
     }
 
-    /** Programs that the demo ran may have made some of it, as other users, and may be about to end. */
+    /**
+     * Deletes the contents of a directory. Programs that the demo started may have created files in it as other users,
+     * and may still be exiting.
+     */
     private static void empty(SecureDirectoryStream<Path> directory) throws IOException {
         for (Path path : directory) {
             try {
                 delete(directory, path.getFileName());
             } catch (NoSuchFileException e) {
-                // gone meanwhile
+                // deleted concurrently
             }
         }
     }
@@ -149,17 +158,17 @@ final class HeldDirectory implements AutoCloseable {
         parent.deleteDirectory(name);
     }
 
-    @SuppressWarnings("StreamResourceLeak") // the caller's to close
+    @SuppressWarnings("StreamResourceLeak") // the caller closes the stream
     private static SecureDirectoryStream<Path> open(Path directory) throws IOException {
         DirectoryStream<Path> stream = Files.newDirectoryStream(directory);
         if (stream instanceof SecureDirectoryStream<Path> secure) {
             return secure;
         }
         stream.close();
-        throw new IOException("the system opens no file of a directory that is open: " + directory);
+        throw new IOException("the file system does not support SecureDirectoryStream: " + directory);
     }
 
-    /** Removes the directory, then lets go of it. */
+    /** Deletes the directory, then releases the lock. */
     @Override
     public void close() throws IOException {
         try (lock) {

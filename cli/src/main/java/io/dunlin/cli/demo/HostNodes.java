@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The node of each host: a process in the host's namespace, which keeps its files in the demo's own directory. One thread. */
+/**
+ * Manages the node of each host: a process in the host's namespace that stores its files in the demo's directory. Not
+ * thread-safe.
+ */
 final class HostNodes {
     private final Lab lab;
     private final Topology topology;
@@ -21,17 +24,17 @@ final class HostNodes {
         this.topology = topology;
     }
 
-    /** The control socket of a host's node. */
+    /** Returns the path of the control socket of a host's node. */
     Path control(String host) {
         return lab.state().resolve("dunlin").resolve(host + ".sock");
     }
 
-    /** The file of a host's node, if it has one. */
+    /** Returns the path of the configuration file of a host's node. Only workers have such a file. */
     Path file(String host) {
         return lab.state().resolve(host + ".yaml");
     }
 
-    /** Starts all nodes side by side, and returns when each can be asked. */
+    /** Starts all nodes in parallel and waits until their control sockets are ready. */
     void start() throws IOException {
         String mac = topology.kernelMac();
         for (var workload : topology.workers()) {
@@ -46,7 +49,7 @@ final class HostNodes {
         }
     }
 
-    /** Starts one node, again if it ran before, and returns when it can be asked. */
+    /** Starts or restarts one node and waits until its control socket is ready. */
     void start(Workload workload) throws IOException {
         launch(workload).awaitReady();
     }
@@ -69,16 +72,20 @@ final class HostNodes {
         return node;
     }
 
-    /** Ends a host's node as {@code kill -9} does. */
+    /** Kills a host's node with SIGKILL. */
     void kill(String host) {
         Objects.requireNonNull(running.get(host), host).kill();
     }
 
-    /** @throws IOException a node has ended by itself */
+    /**
+     * Checks that all nodes are still running.
+     *
+     * @throws IOException if a node has exited
+     */
     void checkAlive() throws IOException {
         for (var node : running.values()) {
             if (!node.isAlive()) {
-                throw new IOException("a node ended on the way: " + node.lastWords());
+                throw new IOException("a node exited unexpectedly: " + node.lastWords());
             }
         }
     }

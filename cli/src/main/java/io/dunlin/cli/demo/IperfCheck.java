@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** iperf3 for three seconds, if it is installed. */
+/** Measures throughput with iperf3 for three seconds, if it is installed. */
 final class IperfCheck {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String CHECK = "throughput, one TCP stream";

@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Stands in for curl where that is not installed: the JDK's HTTP client as a program by itself. Body to standard output, bytes and seconds to standard error.
- * Arguments: URL, seconds that connecting and each read may take, and the most bytes a second, if there is such a limit.
+ * A replacement for curl that uses the JDK's HTTP client. It writes the body to standard output, and the byte count and
+ * elapsed seconds to standard error.
+ *
+ * <p>Arguments: the URL, the connect and read timeout in seconds, and an optional rate limit in bytes per second.
  */
 final class JdkFetch {
     private JdkFetch() {}

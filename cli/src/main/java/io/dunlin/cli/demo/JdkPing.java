@@ -5,8 +5,9 @@ import java.net.InetAddress;
 import java.util.Locale;
 
 /**
- * Stands in for ping(8) where that is not installed: the JDK's own ICMP echo, as a program by itself, so that it runs in a workload's
- * namespace. Prints the address, the answers to three requests, and the shortest time in milliseconds.
+ * A replacement for ping(8) that uses the JDK's ICMP echo. It is a separate program so that it can run in a workload's
+ * namespace. For each address, it prints the address, the number of replies to three requests, and the minimum
+ * round-trip time in milliseconds.
  */
 final class JdkPing {
     private static final int REQUESTS = 3;

@@ -8,22 +8,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Command lines that start this JDK again, with the flags that this process itself was started with. */
+/** Builds command lines that start another JVM with the same JDK and flags as this process. */
 final class Jvm {
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private Jvm() {}
 
-    /** {@code overlay-node} with these arguments. */
+    /** Returns the command line that runs {@code overlay-node} with the given arguments. */
     static List<String> overlayNode(String... arguments) {
         return command(
                 isJar() ? List.of("-jar", ownCode()) : List.of("-cp", classPath(), "io.dunlin.cli.Main"), arguments);
     }
 
     /**
-     * Has a JVM compile quickly, and not well: for what answers little. Five nodes and their web servers start at once, on machines with two processors, and
-     * whatever compiles well takes half a minute of them for that.
+     * Restricts a lightly loaded JVM to the C1 compiler. Five nodes and their web servers start at once, and on a
+     * machine with two processors C2 compilation would take half a minute.
      */
     static List<String> compilingLittle(List<String> java) {
         var command = new ArrayList<>(java);
@@ -31,12 +31,12 @@ final class Jvm {
         return command;
     }
 
-    /** A class of this package that is a program by itself. */
+    /** Returns the command line that runs a main class of this package. */
     static List<String> program(Class<?> program, String... arguments) {
         return command(List.of("-cp", classPath(), program.getName()), arguments);
     }
 
-    /** A module of the JDK that is a program by itself. */
+    /** Returns the command line that runs the main class of a JDK module. */
     static List<String> module(String module, String... arguments) {
         return command(List.of("-m", module), arguments);
     }
@@ -62,11 +62,12 @@ final class Jvm {
 
     private static String ownCode() {
         try {
-            var source =
-                    Objects.requireNonNull(Jvm.class.getProtectionDomain().getCodeSource(), "our own code's place");
+            var source = Objects.requireNonNull(
+                    Jvm.class.getProtectionDomain().getCodeSource(),
+                    "the location of the program's classes is unknown");
             return Path.of(source.getLocation().toURI()).toString();
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("our own code's place", e);
+            throw new IllegalStateException("the location of the program's classes is not a valid URI", e);
         }
     }
 }

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * What one demo has on the machine: its processes, its namespaces, its files. {@link #close} removes it all, from whichever thread, once.
+ * Owns the processes, namespaces and files of one demo run. {@link #close} removes them all; it is thread-safe and
+ * idempotent.
  */
 final class Lab implements AutoCloseable {
     private static final Path RUNNING = Path.of("/run/dunlin/demos");
@@ -36,9 +37,9 @@ final class Lab implements AutoCloseable {
     }
 
     /**
-     * Removes what demos that were killed left behind; what running ones use stays.
+     * Removes the leftovers of killed demos. Running demos are not affected.
      *
-     * @return how many there were
+     * @return the number of killed demos that were cleaned up
      */
     static int removeAbandoned() throws IOException {
         int count = 0;
@@ -63,17 +64,17 @@ final class Lab implements AutoCloseable {
         return namespaces;
     }
 
-    /** For configurations and control sockets; small. */
+    /** Returns the directory for small files such as configurations and control sockets. */
     Path state() {
         return state.path();
     }
 
-    /** For what is sent around; large. */
+    /** Returns the directory for the large files that the demo transfers. */
     Path files() {
         return files.path();
     }
 
-    /** As {@link #close}, because a signal came: what fails from now on fails for that reason. */
+    /** Closes the lab in response to a signal, and records that later failures are caused by the shutdown. */
     void stop() throws IOException {
         stopped = true;
         close();
@@ -87,7 +88,7 @@ final class Lab implements AutoCloseable {
         return stopped;
     }
 
-    /** Processes first, for a namespace lives as long as one is in it. */
+    /** Removes everything. Processes are stopped first, because a namespace exists as long as a process runs in it. */
     @Override
     public synchronized void close() throws IOException {
         if (closed) {

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
-/** The leading manager's node is killed while workloads talk: the traffic goes on, another manager leads, and the killed one comes back. */
+/**
+ * Kills the leader's node under load, and checks that traffic continues, another manager becomes leader, and the killed
+ * node rejoins.
+ */
 final class LeaderCheck {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Duration BETWEEN = Duration.ofMillis(100);
@@ -35,10 +38,10 @@ final class LeaderCheck {
     }
 
     /**
-     * Kills the leader, and starts it again.
+     * Kills the leader and restarts it.
      *
-     * @param service gets requests all the time; each manager has a backend of it
-     * @param transfer something between two workers that takes longer than the kill
+     * @param service sends requests throughout, to a service with one backend on each manager
+     * @param transfer a transfer between two workers that is still running when the leader is killed
      */
     void run(ServiceCheck service, Callable<Result> transfer) throws IOException {
         Workload leader = manager(LEADER, topology.managers());
@@ -65,10 +68,10 @@ final class LeaderCheck {
         console.show(next, change);
         Duration made = changing.getFirst().result();
         add(
-                "a network made by the next leader",
+                "network created by the new leader",
                 next,
                 made,
-                "after the kill; " + manager(LEADER, others).host() + " leads");
+                "after the kill; " + manager(LEADER, others).host() + " is the leader");
 
         long began = System.nanoTime();
         nodes.start(leader);
@@ -78,7 +81,7 @@ final class LeaderCheck {
                 leader.host() + " is a manager again",
                 leader.host(),
                 Duration.ofNanos(System.nanoTime() - began),
-                "after its start");
+                "after restart");
         var _ = swarm.reachable();
         service.takesBack(leader, topology.managers(), report);
     }
@@ -89,9 +92,9 @@ final class LeaderCheck {
     }
 
     /**
-     * Waits until one of these managers has a status, as the last of these sees it.
+     * Waits until one of the given managers has the given status, as reported by the last manager in the list.
      *
-     * @throws IOException if none has it within half a minute
+     * @throws IOException if none has the status within 30 seconds
      */
     private Workload manager(String status, List<Workload> managers) throws IOException {
         long end = System.nanoTime() + LIMIT.toNanos();
@@ -106,7 +109,7 @@ final class LeaderCheck {
             }
             Acquaintance.pause(BETWEEN);
         }
-        throw new IOException("after " + LIMIT.toSeconds() + " s no manager is a " + status + " one: "
+        throw new IOException("after " + LIMIT.toSeconds() + " s no manager has the status " + status + ": "
                 + SwarmText.nodes(nodes(managers.getLast().host())));
     }
 

@@ -2,7 +2,7 @@ package io.dunlin.cli.demo;
 
 import java.io.PrintWriter;
 
-/** What {@code --keep} tells: commands to copy. */
+/** Prints example commands for exploring a demo that was started with {@code --keep}. */
 final class LookAround {
     private final Lab lab;
     private final Topology topology;
@@ -21,11 +21,11 @@ final class LookAround {
         String control = nodes.control(user).toString();
         String manager = nodes.control(topology.managers().getFirst().host()).toString();
         out.println();
-        out.println("Still up. To look around, in another terminal:");
+        out.println("The demo is still running. To explore it, run in another terminal:");
         UserNamespace.outside()
                 .ifPresent(pid -> out.println(
                         "  nsenter --preserve-credentials --user --mount --net --pid --target $(pgrep -P $(pgrep -P "
-                                + pid + " unshare))     # first, to get into the demo's own namespaces"));
+                                + pid + " unshare))     # run this first to enter the demo's namespaces"));
         out.println("  ip netns exec " + work + " ip addr");
         out.println("  ip netns exec " + work
                 + (Tools.has("ping") ? " ping web.1" : " curl http://files.4:8080/hello.txt"));
@@ -37,7 +37,7 @@ final class LookAround {
         out.println("  ./overlay-node stats --control " + control);
         out.println("  ./overlay-node trace --control " + control + " --packets 5");
         out.println("  cat " + nodes.file(user));
-        out.println("Ctrl-C takes everything down.");
+        out.println("Press Ctrl-C to stop the demo and clean up.");
         out.flush();
     }
 }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Network namespaces with a common beginning of their names, and iproute2's commands in them. */
+/** Manages network namespaces that share a name prefix, and runs iproute2 commands in them. */
 final class Namespaces {
     private static final Path DIRECTORY = Path.of("/run/netns");
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -16,13 +16,17 @@ final class Namespaces {
     private final Programs programs;
     private final String prefix;
 
-    /** @param prefix like "dlnd-4711": names become "dlnd-4711-host1" */
+    /**
+     * Creates a view of the namespaces with the given prefix.
+     *
+     * @param prefix the name prefix; "dlnd-4711" gives names such as "dlnd-4711-host1"
+     */
     Namespaces(Programs programs, String prefix) {
         this.programs = programs;
         this.prefix = prefix;
     }
 
-    /** The name that {@code ip netns} knows it by. */
+    /** Returns the full name of a namespace, as used by {@code ip netns}. */
     String named(String name) {
         return prefix + "-" + name;
     }
@@ -36,7 +40,7 @@ final class Namespaces {
         ip(name, "link set lo up");
     }
 
-    /** {@code ip -n NAMESPACE …}; no argument may have blanks. */
+    /** Runs {@code ip -n NAMESPACE …} and returns its output. No argument may contain a space. */
     String ip(String name, String arguments) throws IOException {
         return tool("ip", name, arguments);
     }
@@ -51,7 +55,7 @@ final class Namespaces {
         return programs.must(LIMIT, command).output();
     }
 
-    /** The command line that runs {@code command} inside. */
+    /** Returns the command line that runs {@code command} in a namespace. */
     List<String> inside(String name, List<String> command) {
         var all = new ArrayList<>(List.of("ip", "netns", "exec", named(name)));
         all.addAll(command);
@@ -59,8 +63,8 @@ final class Namespaces {
     }
 
     /**
-     * Removes every namespace of this prefix; processes that a demo which died left in them are ended first. A node that was killed has left
-     * the resolv.conf of its workload's.
+     * Deletes every namespace with this prefix, after killing any processes that a dead demo left in it. Also deletes
+     * the resolv.conf that a killed node leaves behind for its workload.
      */
     void removeAll() throws IOException {
         for (String name : all(prefix + "-")) {
@@ -77,7 +81,7 @@ final class Namespaces {
         }
     }
 
-    /** The names of all namespaces that begin so. */
+    /** Returns the names of all namespaces that start with the given prefix. */
     static List<String> all(String beginning) throws IOException {
         var names = new ArrayList<String>();
         if (Files.isDirectory(DIRECTORY)) {

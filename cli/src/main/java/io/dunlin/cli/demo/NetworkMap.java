@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The hosts, endpoints and paths between them, drawn with plain characters. */
+/** Draws the hosts, endpoints and links as ASCII art. */
 final class NetworkMap {
     private static final int WIDTH = 15;
 
@@ -25,8 +25,8 @@ final class NetworkMap {
                 row(_ -> "+").replaceAll("(?<=\\+)( +)(?=\\+)", "-".repeat(WIDTH - 1)) + "   switch, 192.168.39.0/24");
         return String.join("\n", lines)
                 + "\n\n  network " + Topology.BACKEND + ", encrypted: " + names(topology.onNodes())
-                + "\n  service " + Topology.SERVICE + " in it: one name for " + names(topology.managers())
-                + "\n  network " + Topology.OPEN + ", in the clear: " + names(topology.workers()) + ", "
+                + "\n  service " + Topology.SERVICE + ", load-balanced across " + names(topology.managers())
+                + "\n  network " + Topology.OPEN + ", unencrypted: " + names(topology.workers()) + ", "
                 + topology.kernel().name();
     }
 

@@ -2,11 +2,14 @@ package io.dunlin.cli.demo;
 
 import java.nio.file.Path;
 
-/** The file of a node that has a network with a host outside of the swarm, as a user would write it. */
+/** Generates the configuration file of a node that shares a network with a host outside the swarm. */
 final class NodeFileText {
     private NodeFileText() {}
 
-    /** Nobody tells the node of Linux's own VXLAN device, so the file does. All else comes from the swarm. */
+    /**
+     * Returns the YAML text. It lists the Linux VXLAN device as a static remote, because gossip does not announce it;
+     * everything else comes from the swarm.
+     */
     static String of(Topology topology, Topology.Workload own, Path namespace, String kernelMac) {
         var kernel = topology.kernel();
         var here = Topology.inOpen(own);

@@ -2,11 +2,11 @@ package io.dunlin.cli.demo;
 
 import java.io.PrintWriter;
 
-/** The program {@code overlay-node}, run inside this JVM. */
+/** Runs {@code overlay-node} commands inside this JVM. */
 @FunctionalInterface
 public interface OverlayNodeProgram {
     /**
-     * Runs one command to its end.
+     * Runs one command to completion.
      *
      * @return the exit code
      */

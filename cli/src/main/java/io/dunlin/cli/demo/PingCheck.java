@@ -14,21 +14,21 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Workloads ping others, over IPv4 and IPv6. One thread. */
+/** Checks that workloads can ping each other over IPv4 and IPv6. Not thread-safe. */
 final class PingCheck {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final int REQUESTS = 3;
 
-    /** "64 bytes from 10.77.0.12: icmp_seq=1 ttl=64 …", "seq=0" with busybox. */
+    /** Matches a reply such as "64 bytes from 10.77.0.12: icmp_seq=1 ttl=64 …". BusyBox prints "seq=0" instead. */
     private static final Pattern ANSWER = Pattern.compile(" bytes from .* (?:icmp_)?seq=(\\d+) ");
 
-    /** "rtt min/avg/max/mdev = 0.061/…"; "round-trip min/avg/max" with busybox. */
+    /** Matches the minimum in "rtt min/avg/max/mdev = 0.061/…". BusyBox prints "round-trip min/avg/max" instead. */
     private static final Pattern SHORTEST = Pattern.compile("= ([\\d.]+)/");
 
     private static final Pattern JDK_LINE = Pattern.compile("(?m)^(\\S+) (\\d+) ([\\d.]+)$");
 
     private static final String TO_ITSELF = "ping -n -q -c20 -i0.01 -w1 127.0.0.1";
-    /** Of a machine's processors it may use some. */
+    /** A script that pings the loopback address from each CPU, skipping those that this process may not use. */
     private static final String TO_ITSELF_ON_EACH = "for cpu in $(seq 0 $(($(nproc --all) - 1))); do"
             + " taskset -c $cpu true 2>/dev/null || continue; taskset -c $cpu " + TO_ITSELF + " || exit; done";
 
@@ -38,9 +38,9 @@ final class PingCheck {
     private @Nullable Boolean answersIpv4;
 
     /**
-     * What came of pinging one address.
+     * The result of pinging one address.
      *
-     * @param millis the shortest round trip
+     * @param millis the minimum round-trip time, in milliseconds
      */
     private record Echo(int answers, double millis) {
         boolean all() {
@@ -60,19 +60,19 @@ final class PingCheck {
         this.namespaces = namespaces;
     }
 
-    /** What to install for the better program, if it is not there. */
+    /** Returns an installation hint if ping is missing, otherwise an empty string. */
     String hint() {
-        return ping ? "" : "ping is not installed, so the JDK's ICMP echo stands in (apt-get install iputils-ping)";
+        return ping ? "" : "ping is not installed; using the JDK's ICMP echo instead (apt-get install iputils-ping)";
     }
 
-    /** Each of them pings all others. */
+    /** Pings every endpoint from every other one. */
     void run(List<Endpoint> endpoints, DemoReport report) throws IOException {
         for (var from : endpoints) {
             run(from, endpoints.stream().filter(other -> !other.equals(from)).toList(), report);
         }
     }
 
-    /** One pings others in its network. */
+    /** Pings the given endpoints from another endpoint in the same network. */
     void run(Endpoint from, List<Endpoint> others, DemoReport report) throws IOException {
         boolean ipv4 = kernelAnswersIpv4(from.workload(), report);
         var echoes = ping ? byPing(from, others, ipv4) : byJdk(from, others);
@@ -107,8 +107,9 @@ final class PingCheck {
     }
 
     /**
-     * Whether the workload's kernel answers twenty echo requests of its own loopback, on each of its processors. One that had run network tests for
-     * hours has been seen not to, on one processor or on all (docs/adr/0009): then a ping that fails says nothing of the overlay.
+     * Returns whether the kernel answers 20 loopback echo requests on each CPU. After hours of network tests, a kernel
+     * has been seen to stop answering on some or all CPUs (docs/adr/0009); a failed ping then says nothing about the
+     * overlay.
      */
     private boolean kernelAnswersIpv4(Topology.Workload workload, DemoReport report) throws IOException {
         if (!ping) {
@@ -126,13 +127,13 @@ final class PingCheck {
                         "all",
                         "ping",
                         Verdict.SKIPPED,
-                        "this machine's kernel answers no IPv4 echo request, not even of 127.0.0.1: reboot it"));
+                        "this machine's kernel does not answer IPv4 echo requests, even to 127.0.0.1: reboot it"));
             }
         }
         return answersIpv4;
     }
 
-    /** All of one workload's at the same time, as each is mostly waiting. */
+    /** Pings all addresses in parallel, because each ping mostly waits. */
     private Map<String, Echo> byPing(Endpoint from, List<Endpoint> others, boolean ipv4) throws IOException {
         var running = new LinkedHashMap<String, Task<Echo>>();
         for (var to : others) {
@@ -158,8 +159,9 @@ final class PingCheck {
     }
 
     /**
-     * How many of the first requests were answered. ping's own count is no proof: it waits for the last no longer than twice the longest round trip,
-     * or with -w sends more while answers are on their way.
+     * Returns how many of the first {@code REQUESTS} requests were answered. The summary that ping prints is
+     * unreliable: ping waits only twice the longest round-trip time for the last reply, or with -w sends extra requests
+     * while replies are in flight.
      */
     private static int answers(String output) {
         var numbers = ANSWER.matcher(output)

@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs other programs, each with its time limit, and ends those still running when it is closed: these and no others. After that it starts
- * none, so that nothing comes up behind the back of a clean-up. Any thread.
+ * Runs child processes with timeouts. Closing stops the processes that this object started and that are still running.
+ * After that, no process can be started, so that none escapes the cleanup. Thread-safe.
  */
 final class Programs implements AutoCloseable {
-    /** Of a program's output; more is read and forgotten. */
+    /** The maximum captured output per stream, in bytes. The rest is discarded. */
     private static final int MOST_OUTPUT = 1 << 20;
 
     private static final Duration GRACE = Duration.ofSeconds(5);
@@ -25,7 +25,7 @@ final class Programs implements AutoCloseable {
     private final Set<Process> running = new HashSet<>();
     private boolean closed;
 
-    /** The demo is being ended: nothing that programs do now means anything. */
+    /** Signals that the demo is shutting down, so the result of a program is meaningless. */
     static final class Stopped extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -34,13 +34,13 @@ final class Programs implements AutoCloseable {
         }
     }
 
-    /** What a program said and how it ended. */
+    /** The exit code and output of a program. */
     record Outcome(List<String> command, int exitCode, String output, String errors, Duration took) {
         boolean succeeded() {
             return exitCode == 0;
         }
 
-        /** The last thing it said, for a line about what went wrong. */
+        /** Returns the last line of output, for use in an error message. */
         String lastWords() {
             String said = errors.isBlank() ? output : errors;
             return said.isBlank()
@@ -54,9 +54,9 @@ final class Programs implements AutoCloseable {
     }
 
     /**
-     * Runs a program to its end.
+     * Runs a program to completion.
      *
-     * @throws IOException it cannot be started, or is not done within {@code limit} and was ended
+     * @throws IOException if the program cannot be started, or is stopped because it exceeds {@code limit}
      */
     Outcome run(Duration limit, List<String> command) throws IOException {
         long began = System.nanoTime();
@@ -66,10 +66,10 @@ final class Programs implements AutoCloseable {
             var output = captured(process.getInputStream());
             var errors = captured(process.getErrorStream());
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException(String.join(" ", command) + ": not done within " + limit.toSeconds() + " s");
+                throw new IOException(String.join(" ", command) + ": timed out after " + limit.toSeconds() + " s");
             }
             if (isClosed()) {
-                throw new Stopped(); // it was ended, whatever it says itself
+                throw new Stopped(); // the shutdown stopped the program, so ignore its exit code
             }
             var took = Duration.ofNanos(System.nanoTime() - began);
             return new Outcome(command, process.exitValue(), text(output), text(errors), took);
@@ -81,7 +81,7 @@ final class Programs implements AutoCloseable {
         }
     }
 
-    /** As {@link #run}, for a program whose failure is ours. */
+    /** Runs a program like {@link #run}, and throws if it exits with an error. */
     Outcome must(Duration limit, List<String> command) throws IOException {
         var outcome = run(limit, command);
         if (!outcome.succeeded()) {
@@ -103,7 +103,7 @@ final class Programs implements AutoCloseable {
         }
     }
 
-    /** Asks a program and what it started to end, and insists after a while. */
+    /** Sends SIGTERM to a process and its descendants, and SIGKILL after a grace period. */
     void end(Process process) {
         var all = new HashSet<>(process.descendants().toList());
         all.add(process.toHandle());
@@ -133,7 +133,7 @@ final class Programs implements AutoCloseable {
             closed = true;
             left = running.stream().filter(Process::isAlive).toList();
         }
-        left.forEach(Process::destroy); // all at once, so that their ways out overlap
+        left.forEach(Process::destroy); // signal all of them first, so that they exit in parallel
         left.forEach(this::end);
     }
 
@@ -149,7 +149,7 @@ final class Programs implements AutoCloseable {
         return task;
     }
 
-    /** A program's own child may hold the pipe open: what it says later is not waited for. */
+    /** Returns the captured output. The wait is limited, because a descendant of the program may keep the pipe open. */
     private static String text(FutureTask<String> captured) throws InterruptedException {
         try {
             return captured.get(GRACE.toMillis(), TimeUnit.MILLISECONDS);

@@ -11,18 +11,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the demo cannot do without: found out by trying, all of it before anything is set up. */
+/** Checks the demo's requirements by trying each one, before anything is set up. */
 final class Requirements {
     private static final Path TUN = Path.of("/dev/net/tun");
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private Requirements() {}
 
-    /** One line for each thing that is missing, with the command that mends it. */
+    /** Returns one line for each unmet requirement, with the command that fixes it. */
     static List<String> missing(Programs programs, boolean root) throws IOException {
         var missing = new ArrayList<String>();
         if (!System.getProperty("os.name").equals("Linux")) {
-            return List.of("the demo needs Linux with its network namespaces, and this is "
+            return List.of("the demo requires Linux network namespaces, but this system is "
                     + System.getProperty("os.name") + ": run it in a virtual machine, or docker run --privileged");
         }
         if (!Tools.has("ip") || !Tools.has("bridge")) {
@@ -48,12 +48,12 @@ final class Requirements {
             FileChannel.open(TUN, StandardOpenOption.READ, StandardOpenOption.WRITE)
                     .close();
         } catch (AccessDeniedException e) {
-            missing.add(TUN + " may not be opened: " + mend("chmod 0666 " + TUN, root));
+            missing.add(TUN + " is not accessible: " + mend("chmod 0666 " + TUN, root));
         } catch (IOException e) {
             missing.add(
                     Files.exists(TUN)
                             ? TUN + " cannot be opened (" + e.getMessage() + "): " + mend("modprobe tun", root)
-                            : TUN + " is not there: "
+                            : TUN + " does not exist: "
                                     + mend(
                                             "sh -c 'modprobe tun; mkdir -p /dev/net; [ -e /dev/net/tun ] || mknod -m 0666 /dev/net/tun c 10 200'",
                                             root)
@@ -65,14 +65,14 @@ final class Requirements {
         if (root) {
             var tried = programs.run(LIMIT, List.of("unshare", "--net", "--mount", "true"));
             if (!tried.succeeded()) {
-                missing.add("network namespaces may not be made (" + tried.lastWords()
+                missing.add("cannot create network namespaces (" + tried.lastWords()
                         + "): in a container, docker run --privileged (or --cap-add NET_ADMIN --cap-add SYS_ADMIN)");
             }
             return;
         }
         var tried = programs.run(LIMIT, List.of("unshare", "--user", "--map-root-user", "--net", "--mount", "true"));
         if (!tried.succeeded()) {
-            missing.add("user namespaces may not be made (" + tried.lastWords() + "): " + switchThatForbids()
+            missing.add("cannot create user namespaces (" + tried.lastWords() + "): " + switchThatForbids()
                     + ", or run the demo as root");
         }
     }
@@ -90,7 +90,7 @@ final class Requirements {
                     return "sudo sysctl -w " + known[0] + "=" + known[2];
                 }
             } catch (IOException e) {
-                // this kernel has no such switch
+                // this kernel does not have this sysctl
             }
         }
         return "a container or a security module forbids it";

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A program that serves until it is ended, and says on its standard output when it is ready. Its errors go to a file. */
+/** A long-running child process that announces its readiness on standard output. Its standard error goes to a file. */
 final class ServerProcess {
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
 
@@ -28,10 +28,10 @@ final class ServerProcess {
     }
 
     /**
-     * Starts it and returns at once.
+     * Starts the process without waiting for it to be ready.
      *
-     * @param readyWords a part of the line it prints when it is ready
-     * @param errors the file that its standard error goes to
+     * @param readyWords a substring of the line that the process prints when it is ready
+     * @param errors the file that receives its standard error
      */
     static ServerProcess start(Programs programs, String name, List<String> command, String readyWords, Path errors)
             throws IOException {
@@ -49,12 +49,16 @@ final class ServerProcess {
                 }
             });
         } catch (IOException | java.io.UncheckedIOException e) {
-            // it ended
+            // the process exited
         }
         ready.complete(false);
     }
 
-    /** @throws IOException it ended before it was ready, or took too long; the message has what it said */
+    /**
+     * Waits until the process is ready.
+     *
+     * @throws IOException if it exits first or times out; the message includes its last error line
+     */
     void awaitReady() throws IOException {
         try {
             if (!ready.get(START_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -68,7 +72,7 @@ final class ServerProcess {
         }
     }
 
-    /** As kill -9: it gets no word out. */
+    /** Kills the process with SIGKILL and waits for it to exit. */
     void kill() {
         process.destroyForcibly().onExit().join();
     }
@@ -81,6 +85,6 @@ final class ServerProcess {
         var lines = Files.readAllLines(errors).stream()
                 .filter(line -> !line.isBlank())
                 .toList();
-        return lines.isEmpty() ? "it said nothing" : lines.getLast();
+        return lines.isEmpty() ? "no error output" : lines.getLast();
     }
 }

@@ -21,23 +21,23 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A workload asks for a service by its name, again and again: its backends take turns, and one whose node is killed costs what is asked of it until
- * the others know, and nothing afterwards.
+ * Sends repeated requests from a workload to a service name. It checks that the backends answer in round-robin order,
+ * and that killing a backend's node loses requests only until the failure is detected.
  */
 final class ServiceCheck {
     static final int HTTP_PORT = 80;
 
-    /** The port of all hosts that leads there from outside. */
+    /** The service's published port on every host. */
     static final int PUBLISHED = 8080;
 
     private static final int REQUESTS = 10;
-    /** Requests before the kill: one for each backend. */
+    /** The number of requests before the kill: one per backend. */
     private static final int BEFORE = 3;
 
-    /** Seconds that a request may take while a node is killed: one is lost after that. */
+    /** The request timeout in seconds while a node is being killed. A slower request counts as lost. */
     private static final String SHORT = "1";
 
-    /** Seconds that it may take otherwise, as a web server's first answers do on a busy machine. */
+    /** The normal request timeout in seconds. It allows for a web server's slow first responses on a busy machine. */
     private static final String LONG = "10";
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -52,9 +52,9 @@ final class ServiceCheck {
     private final boolean curl = Tools.has(CURL);
 
     /**
-     * One request.
+     * One request and its outcome.
      *
-     * @param answer the backend's name; empty: none came
+     * @param answer the name of the backend that responded, or empty if none did
      */
     private record Request(long beganNanos, String answer) {
         boolean isLost() {
@@ -63,8 +63,10 @@ final class ServiceCheck {
     }
 
     /**
-     * @param client the workload that asks
-     * @param control of its node
+     * Creates the check.
+     *
+     * @param client the workload that sends the requests
+     * @param control the control socket of the client's node
      */
     ServiceCheck(Programs programs, Namespaces namespaces, Topology.Workload client, Path control) {
         this.programs = programs;
@@ -73,17 +75,17 @@ final class ServiceCheck {
         this.control = control;
     }
 
-    /** Ten requests, one after the other. */
+    /** Checks that ten sequential requests are distributed round-robin. */
     void takesTurns(List<Topology.Workload> backends, DemoReport report) throws IOException {
         await(backends.size() + " healthy backends", service -> healthy(service) == backends.size());
         var answers = new ArrayList<String>();
         for (int i = 0; i < REQUESTS; i++) {
             answers.add(ask(LONG).answer());
         }
-        add(report, "ten requests, in turn", areTurns(answers, names(backends)), text(answers));
+        add(report, "ten requests, round-robin", areTurns(answers, names(backends)), text(answers));
     }
 
-    /** A host without a node calls the published port of each that has one. */
+    /** Requests the published port of every node from a host that runs no node. */
     void isPublished(Topology.Workload outside, List<Topology.Workload> hosts, DemoReport report) throws IOException {
         var answers = new ArrayList<String>();
         for (Topology.Workload host : hosts) {
@@ -99,11 +101,11 @@ final class ServiceCheck {
     }
 
     /**
-     * Requests go on while the leading manager's node is killed.
+     * Sends requests continuously while the leader's node is killed.
      *
-     * @param kill kills it
-     * @param victim its backend
-     * @param others the others
+     * @param kill the action that kills the node
+     * @param victim the backend on the killed node
+     * @param others the surviving backends
      */
     void outlives(Runnable kill, Topology.Workload victim, List<Topology.Workload> others, DemoReport report)
             throws IOException {
@@ -117,7 +119,7 @@ final class ServiceCheck {
             long killed = System.nanoTime();
             kill.run();
             await(
-                    victim.name() + " found unhealthy",
+                    victim.name() + " to become unhealthy",
                     service -> service.backends().stream()
                             .anyMatch(backend -> backend.name().equals(victim.name())
                                     && backend.state().equals("unhealthy")));
@@ -136,7 +138,7 @@ final class ServiceCheck {
                     lost(before) == 0 && inTurn,
                     String.format(
                             Locale.ROOT,
-                            "found after %.1f s: %d of %d requests lost until then, %d of %d afterwards: %s",
+                            "detected after %.1f s: %d of %d requests lost until then, %d of %d afterwards: %s",
                             (found - killed) / 1e9,
                             lost(meanwhile),
                             meanwhile.size(),
@@ -148,10 +150,10 @@ final class ServiceCheck {
         }
     }
 
-    /** The node was started again, and knows the others: its backend takes its turn as before. */
+    /** Checks that the backend of a restarted node returns to the round-robin rotation. */
     void takesBack(Topology.Workload returned, List<Topology.Workload> backends, DemoReport report) throws IOException {
         long began = System.nanoTime();
-        await(returned.name() + " back", service -> healthy(service) == backends.size());
+        await(returned.name() + " to become healthy", service -> healthy(service) == backends.size());
         long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
         var answers = new ArrayList<String>();
         for (int i = 0; i < backends.size(); i++) {
@@ -159,9 +161,9 @@ final class ServiceCheck {
         }
         add(
                 report,
-                returned.host() + "'s node started again",
+                returned.host() + "'s node restarted",
                 areTurns(answers, names(backends)),
-                "healthy " + millis + " ms after it knew the others: " + text(answers));
+                "healthy " + millis + " ms after rejoining: " + text(answers));
     }
 
     private void askOn(BlockingQueue<Request> requests) {
@@ -170,7 +172,7 @@ final class ServiceCheck {
                 requests.add(ask(SHORT));
             }
         } catch (IOException e) {
-            // no longer asked for: interrupted, or the demo ends
+            // the thread was interrupted, or the demo is shutting down
         }
     }
 
@@ -178,7 +180,7 @@ final class ServiceCheck {
         try {
             var request = requests.poll(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
             if (request == null) {
-                throw new IOException("no request of " + URL + " ended within " + LIMIT.toSeconds() + " s");
+                throw new IOException("no request to " + URL + " completed within " + LIMIT.toSeconds() + " s");
             }
             return request;
         } catch (InterruptedException e) {
@@ -192,9 +194,10 @@ final class ServiceCheck {
         return new Request(began, ask(client, URL, patience));
     }
 
-    /** Returns the answer; empty: none came. */
+    /** Returns the response body, or an empty string if the request failed. */
     private String ask(Topology.Workload from, String url, String patience) throws IOException {
-        // By IPv4: each IP version has turns of its own, and curl tries the other one where the first takes long
+        // Force IPv4: each IP version has its own round-robin order, and curl falls back to the other version if the
+        // first is slow.
         List<String> fetch = curl
                 ? List.of(CURL, "-4", "-sS", "--noproxy", "*", "--max-time", patience, url)
                 : Jvm.program(JdkFetch.class, url, patience);
@@ -214,8 +217,8 @@ final class ServiceCheck {
                 return;
             }
             if (System.nanoTime() - end > 0) {
-                throw new IOException(
-                        "not within " + LIMIT.toSeconds() + " s: " + what + "; " + ServiceText.summary(service));
+                throw new IOException("timed out after " + LIMIT.toSeconds() + " s waiting for " + what + "; "
+                        + ServiceText.summary(service));
             }
             Acquaintance.pause(BETWEEN);
         }
@@ -243,7 +246,7 @@ final class ServiceCheck {
         return workloads.stream().map(Topology.Workload::name).collect(Collectors.toSet());
     }
 
-    /** Whether each of them answers once in each round, in the same order. */
+    /** Returns whether every backend answers once per round, in the same order in each round. */
     private static boolean areTurns(List<String> answers, Set<String> names) {
         int round = names.size();
         return new HashSet<>(answers.subList(0, round)).equals(names)

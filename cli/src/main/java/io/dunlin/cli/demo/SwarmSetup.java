@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Makes a swarm of running nodes, with the commands that a person types. */
+/** Forms a swarm from running nodes, using the same commands as a user would. */
 final class SwarmSetup {
     private final Lab lab;
     private final Topology topology;
@@ -23,7 +23,7 @@ final class SwarmSetup {
         this.console = console;
     }
 
-    /** Begins the swarm on the first host, and has the others join. */
+    /** Initializes the swarm on the first host and joins the other hosts to it. */
     void gather() throws IOException {
         String first = topology.onNodes().getFirst().host();
         console.type(first, "swarm init");
@@ -37,7 +37,10 @@ final class SwarmSetup {
         var _ = Task.results(joining);
     }
 
-    /** Has hosts join side by side, and shows it for the first of them. The token travels in a file, where no list of processes shows it. */
+    /**
+     * Joins hosts in parallel and prints the command for the first one. The token is passed in a file to keep it out of
+     * the process list.
+     */
     private List<Task<String>> join(String role, List<Workload> joiners) throws IOException {
         Workload first = topology.onNodes().getFirst();
         String name = role + "-token";
@@ -52,7 +55,9 @@ final class SwarmSetup {
                 .toList();
     }
 
-    /** Makes an encrypted network with a service, attaches all workloads, and returns when each can reach all others. */
+    /**
+     * Creates an encrypted network with a service, attaches all workloads, and waits until they can reach each other.
+     */
     List<Endpoint> connect() throws IOException {
         String first = topology.onNodes().getFirst().host();
         console.type(
@@ -72,7 +77,7 @@ final class SwarmSetup {
         return reachable();
     }
 
-    /** Says on which further hosts the same is done. */
+    /** Returns a shell comment that lists the other hosts that run the same command. */
     private static String also(List<Workload> alike) {
         return "      # " + alike.stream().skip(1).map(Workload::host).collect(Collectors.joining(", ")) + " too";
     }
@@ -88,7 +93,7 @@ final class SwarmSetup {
         return console.run(workload.host(), attaching(workload));
     }
 
-    /** Waits until every node can send to every other one, and returns the workloads with the addresses that the swarm gave them. */
+    /** Waits until every node can reach every other one, and returns the workloads with their allocated addresses. */
     List<Endpoint> reachable() throws IOException {
         var all = topology.onNodes();
         var known = Task.results(all.stream()

@@ -7,7 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Something that goes on beside the demo's own thread, and has a result. */
+/** A computation that runs on its own virtual thread. */
 final class Task<T> {
     private final FutureTask<T> future;
 
@@ -21,7 +21,7 @@ final class Task<T> {
         return task;
     }
 
-    /** Waits for all of them, and returns their results in the same order. */
+    /** Waits for all tasks and returns their results in the same order. */
     static <T> List<T> results(List<Task<T>> tasks) throws IOException {
         var results = new ArrayList<T>();
         for (var task : tasks) {

@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Which programs this machine has. */
+/** Checks whether a program is on the {@code PATH}. */
 final class Tools {
     private Tools() {}
 

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Hosts, workloads and wires, all in namespaces of their own; nothing touches the namespace that the demo was started in.
+ * The demo's hosts, workloads and links. They all live in their own network namespaces, so the namespace in which the
+ * demo was started is not modified.
  *
  * <pre>
  *                          switch: a bridge, 192.168.39.0/24
@@ -19,17 +20,17 @@ import java.util.stream.IntStream;
  * <p>All workloads but the last are in the encrypted network {@link #BACKEND}, and the last three in the network {@link #OPEN}.
  */
 final class Topology {
-    /** The encrypted network, which all nodes take part in. */
+    /** The encrypted network, to which all nodes are attached. */
     static final String BACKEND = "backend";
 
-    /** The network in the clear, which workers share with the host that has no node. */
+    /** The unencrypted network that the workers share with the host that runs no node. */
     static final String OPEN = "open";
 
     static final int VNI = 5000;
     static final String SUBNET = "10.77.0.0/24";
     static final String SUBNET6 = "fd77::/64";
 
-    /** The service that the managers' workloads stand behind. */
+    /** The service whose backends are the managers' workloads. */
     static final String SERVICE = "web";
 
     private static final int PORT = 4789;
@@ -42,11 +43,11 @@ final class Topology {
     private final Namespaces namespaces;
 
     /**
-     * A workload and the host it is on.
+     * A workload and its host.
      *
-     * @param namespace where its programs run
-     * @param host the namespace of its host, and the name of its node
-     * @param vtep the host's address
+     * @param namespace the network namespace in which the workload's programs run
+     * @param host the name of the host's namespace and of its node
+     * @param vtep the host's underlay address
      */
     record Workload(int number, String name, String namespace, String host, String vtep) {
         private static Workload number(int i) {
@@ -59,14 +60,14 @@ final class Topology {
         }
     }
 
-    /** A workload, by its addresses in one network. */
+    /** A workload's addresses in one network. */
     record Endpoint(Workload workload, String address, String address6) {}
 
     Topology(Namespaces namespaces) {
         this.namespaces = namespaces;
     }
 
-    /** All workloads; the last is on the host without a node. */
+    /** Returns all workloads. The last one is on the host that runs no node. */
     List<Workload> workloads() {
         return IntStream.rangeClosed(1, NAMES.size()).mapToObj(Workload::number).toList();
     }
@@ -79,7 +80,7 @@ final class Topology {
         return workloads().subList(0, NAMES.size() - 1);
     }
 
-    /** Those whose nodes are managers. */
+    /** Returns the workloads on manager nodes. */
     List<Workload> managers() {
         return onNodes().subList(0, MANAGERS);
     }
@@ -88,12 +89,12 @@ final class Topology {
         return onNodes().subList(MANAGERS, onNodes().size());
     }
 
-    /** A workload in the network {@link #OPEN}, where addresses are given by hand. */
+    /** Returns a workload's static addresses in the network {@link #OPEN}. */
     static Endpoint inOpen(Workload workload) {
         return new Endpoint(workload, "10.77.0.1" + workload.number(), "fd77::1" + workload.number());
     }
 
-    /** Puts up namespaces, bridge and wires. */
+    /** Creates the namespaces, the bridge and the veth pairs. */
     void build() throws IOException {
         namespaces.add("switch");
         namespaces.ip("switch", "link add br0 type bridge");
@@ -112,7 +113,10 @@ final class Topology {
         kernelVxlan();
     }
 
-    /** The last host: what iproute2 sets up, and no process of ours. Broadcasts go to each VTEP, which is how it asks for addresses. */
+    /**
+     * Configures the last host with a Linux VXLAN device and no Dunlin process. The device floods broadcasts to every
+     * VTEP to resolve addresses.
+     */
     private void kernelVxlan() throws IOException {
         var kernel = kernel();
         String host = kernel.host();
@@ -128,7 +132,7 @@ final class Topology {
         namespaces.ip(host, "link set " + KERNEL_DEVICE + " mtu " + OVERLAY_MTU + " up");
     }
 
-    /** The MAC address that Linux gave its device. */
+    /** Returns the MAC address of the Linux VXLAN device. */
     String kernelMac() throws IOException {
         String link = namespaces.ip(kernel().host(), "-o link show " + KERNEL_DEVICE);
         return link.replaceFirst("(?s).*link/ether (\\S+).*", "$1");

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 
-/** What real programs do in the networks, one thing after the other. */
+/** Runs the demo's traffic checks in sequence, using real programs. */
 final class Traffic {
     static final int SMALL_MEGABYTES = 20;
 
-    /** Seconds that the transfer takes during which the leader is killed. */
+    /** The duration, in seconds, of the transfer during which the leader is killed. */
     private static final int LONG = 6;
 
     private final Lab lab;
@@ -28,7 +28,11 @@ final class Traffic {
     private final Workload user;
     private final Path small;
 
-    /** @param endpoints of all nodes' workloads, in the encrypted network */
+    /**
+     * Prepares the checks.
+     *
+     * @param endpoints the endpoints of all nodes' workloads in the encrypted network
+     */
     Traffic(Lab lab, Topology topology, List<Endpoint> endpoints, int megabytes, DemoReport report) throws IOException {
         this.lab = lab;
         this.topology = topology;
@@ -41,14 +45,14 @@ final class Traffic {
         this.small = random(lab.files().resolve("small.bin"), SMALL_MEGABYTES);
     }
 
-    /** Pings, transfers, and the host that has no node. */
+    /** Runs the pings, the transfers, and the interoperability checks with Linux VXLAN. */
     void run() throws IOException {
         var ping = new PingCheck(lab.programs(), lab.namespaces());
         report.heading("Every workload pings every other one");
         report.hint(ping.hint());
         ping.run(endpoints, report);
 
-        report.heading("Programs talk, encrypted on the wire");
+        report.heading("Transferring data over the encrypted network");
         report.hint(fetch.hint());
         Path hello = Files.writeString(lab.files().resolve("hello.txt"), "Hello through the overlay\n");
         Path large = random(lab.files().resolve("large.bin"), megabytes);
@@ -62,7 +66,7 @@ final class Traffic {
         new IperfCheck(lab.programs(), lab.namespaces())
                 .run(user, files, lab.state().resolve("iperf3.err"), report);
 
-        report.heading("A host without a node, just Linux's VXLAN device, in both directions");
+        report.heading("Exchanging traffic with a host that has only a Linux VXLAN device");
         var outside = Topology.inOpen(plain);
         var inside = topology.workers().stream().map(Topology::inOpen).toList();
         ping.run(outside, inside, report);
@@ -81,9 +85,9 @@ final class Traffic {
                 SMALL_MEGABYTES + " MB into a node, IPv6", files.workload(), plain, outside.address6(), small, report);
     }
 
-    /** Requests to one name, and a long transfer, while the leader is killed. */
+    /** Checks load balancing and a long transfer while the leader is killed. */
     void balance(LeaderCheck leader, HostNodes nodes) throws IOException {
-        report.heading("One name for three web servers, while the leading manager is killed");
+        report.heading("Load balancing across three web servers while the leader is killed");
         var servers = topology.managers();
         for (var at : servers) {
             Path own = Files.createDirectory(lab.files().resolve(at.name()));
@@ -96,7 +100,7 @@ final class Traffic {
         leader.run(
                 service,
                 () -> fetch.fetch(
-                        SMALL_MEGABYTES + " MB meanwhile, held to " + LONG + " s",
+                        SMALL_MEGABYTES + " MB during failover, throttled to " + LONG + " s",
                         user,
                         files.workload(),
                         files.address(),
@@ -104,7 +108,7 @@ final class Traffic {
                         SMALL_MEGABYTES * 1_000_000 / LONG));
     }
 
-    /** Starts web servers side by side, and returns when all are ready. */
+    /** Starts web servers in parallel and waits until all are ready. */
     private void serve(List<Workload> workloads, int port, Function<Workload, Path> directory) throws IOException {
         var serving = new ArrayList<ServerProcess>();
         for (var at : workloads) {

@@ -8,23 +8,23 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets an ordinary user run the demo: once more, as the root of a user namespace of its own, with its own network, mounts and processes. All
- * of it vanishes with the last of its processes.
+ * Lets an unprivileged user run the demo by re-executing it as root in a new user namespace, with its own network,
+ * mount and PID namespaces. They all disappear when the last process exits.
  */
 final class UserNamespace {
-    /** Tells the demo inside that it is, and the process id of the one outside. */
+    /** The environment variable that marks the inner demo process. Its value is the process ID of the outer one. */
     private static final String OUTSIDE = "DUNLIN_DEMO_OUTSIDE";
 
     private static final long GRACE_SECONDS = 20;
 
     private UserNamespace() {}
 
-    /** The process id of the demo that started this one inside. */
+    /** Returns the process ID of the outer demo process, or empty if this is not the inner one. */
     static Optional<String> outside() {
         return Optional.ofNullable(System.getenv(OUTSIDE));
     }
 
-    /** Runs it, and returns its exit code. */
+    /** Runs the demo in a user namespace and returns its exit code. */
     static int run(List<String> demoArguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(
                 "unshare",
@@ -36,7 +36,8 @@ final class UserNamespace {
                 "--fork",
                 "--kill-child",
                 "--mount-proc"));
-        // ip netns keeps its names in /run, and namespaces' resolv.conf in /etc, which belong to somebody else out here
+        // ip netns writes to /run, and each namespace's resolv.conf goes in /etc. The user cannot write to either, so
+        // mount over them.
         command.addAll(List.of(
                 "sh",
                 "-c",
@@ -48,13 +49,16 @@ final class UserNamespace {
         var builder = new ProcessBuilder(command).inheritIO();
         Map<String, String> environment = builder.environment();
         environment.put(OUTSIDE, Long.toString(ProcessHandle.current().pid()));
-        environment.remove("XDG_RUNTIME_DIR"); // it is behind the new /run
+        environment.remove("XDG_RUNTIME_DIR"); // the new /run hides this directory
         var inside = builder.start();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(inside)));
         return inside.waitFor();
     }
 
-    /** unshare itself blocks signals while it waits; so they go to those below it, and it is killed, with all of them, if they stay. */
+    /**
+     * Stops the inner demo. Because unshare blocks signals while it waits, its descendants are signaled instead. If
+     * they do not exit in time, unshare is killed, which kills them too.
+     */
     private static void stop(Process inside) {
         inside.descendants().forEach(ProcessHandle::destroy);
         try {

@@ -1,4 +1,7 @@
-/** A swarm and a kernel's VXLAN device on one machine, and the programs that prove that packets get through. */
+/**
+ * The {@code overlay-node demo} command: runs a swarm and a Linux VXLAN device on one machine, and verifies
+ * connectivity with real programs.
+ */
 @NullMarked
 package io.dunlin.cli.demo;
 

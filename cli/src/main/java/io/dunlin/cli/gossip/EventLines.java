@@ -17,8 +17,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Events as JSON, one object a line. They are printed on a thread of their own: who reads them slowly, or not at all, must not hold the
- * member up, whom the others would then take for dead. What does not find room meanwhile is lost, and how much is told in a line
+ * Prints events as JSON, one object per line. Printing has its own thread, so that a slow reader cannot stall the
+ * member and get it declared dead. Events that overflow the queue are dropped, and their number is reported in a line
  * {@code {"ev":"lost","n":…}}.
  */
 final class EventLines implements AutoCloseable {
@@ -26,9 +26,9 @@ final class EventLines implements AutoCloseable {
     private static final Duration MOST_PATIENCE = Duration.ofSeconds(2);
 
     private final JsonMapper mapper = JsonMapper.builder()
-            .enable(JsonWriteFeature.ESCAPE_NON_ASCII) // whatever charset the reader takes it for
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII) // keeps the output valid in any ASCII-compatible charset
             .build();
-    /** Empty: the end. */
+    /** The events to print. An empty element marks the end. */
     private final BlockingQueue<Optional<Map<String, Object>>> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
 
     private final AtomicLong lost = new AtomicLong();
@@ -40,7 +40,7 @@ final class EventLines implements AutoCloseable {
         this.printer = Thread.ofPlatform().daemon().name("gossip-events").start(this::print);
     }
 
-    /** An event under way; {@link #say} ends it. */
+    /** An event being built. {@link #say} queues it for printing. */
     final class Event {
         private final Map<String, Object> fields = new LinkedHashMap<>();
 
@@ -54,7 +54,7 @@ final class EventLines implements AutoCloseable {
             return this;
         }
 
-        /** Bytes in hexadecimal, and as text beside it where they are UTF-8. */
+        /** Adds bytes as a hexadecimal field, and also as a text field if they are valid UTF-8. */
         Event with(String field, Bytes value) {
             fields.put(field + "Hex", value.toString());
             try {
@@ -65,7 +65,7 @@ final class EventLines implements AutoCloseable {
                                 .decode(ByteBuffer.wrap(value.array()))
                                 .toString());
             } catch (CharacterCodingException e) {
-                // then there is no text
+                // not UTF-8, so omit the text field
             }
             return this;
         }
@@ -77,12 +77,12 @@ final class EventLines implements AutoCloseable {
         }
     }
 
-    /** From any thread; never waits. */
+    /** Starts a new event. Thread-safe and non-blocking. */
     Event event(String kind) {
         return new Event(kind);
     }
 
-    /** Events that found no room and have not been told of. */
+    /** Returns the number of dropped events that have not been reported yet. */
     long lost() {
         return lost.get();
     }
@@ -97,13 +97,13 @@ final class EventLines implements AutoCloseable {
                 }
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // by close
+            Thread.currentThread().interrupt(); // interrupted by close
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("numbers and text are always JSON", e);
+            throw new IllegalStateException("cannot serialize an event as JSON", e);
         }
     }
 
-    /** Prints what waits; gives up after a while if nobody reads. */
+    /** Prints the queued events, and gives up after a timeout if the output is not being read. */
     @Override
     public void close() {
         if (!waiting.offer(Optional.empty())) {

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A member of a cluster that tells what it sees, event by event, and does what lines on its input say. */
+/** A gossip member that prints cluster events and executes commands read from its input. */
 public final class GossipAgent {
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
     private static final String COMMANDS =
@@ -43,14 +43,14 @@ public final class GossipAgent {
     private final CountDownLatch ended = new CountDownLatch(1);
 
     /**
-     * Starts the member and has it join its seeds.
+     * Starts the member and joins its seeds.
      *
-     * @throws BadInput if it cannot listen where it is to
+     * @throws BadInput if the listen address cannot be bound
      */
     public static GossipAgent start(GossipConfig config, PrintWriter out) {
         var events = new EventLines(out);
         try {
-            // without its seeds: so that what comes of them can be told
+            // start without seeds and join separately, so that the result can be reported
             GossipConfig alone = config.seeds(List.of());
             var agent = new GossipAgent(Gossip.start(alone, new Teller(events)), events);
             events.event("ready")
@@ -70,7 +70,7 @@ public final class GossipAgent {
         this.events = events;
     }
 
-    /** What the member sees. */
+    /** Prints membership changes and received messages as events. */
     private record Teller(EventLines events) implements GossipListener {
         @Override
         public void joined(Member member) {
@@ -126,7 +126,7 @@ public final class GossipAgent {
         }
     }
 
-    /** Tells the members, once a second, until the end. */
+    /** Prints the member list once a second until the agent is closed. */
     public void run() throws InterruptedException {
         while (!ended.await(1, TimeUnit.SECONDS)) {
             events.event("members")
@@ -143,7 +143,7 @@ public final class GossipAgent {
         }
     }
 
-    /** Does what the lines of {@code input} say, until it ends, which ends nothing else. */
+    /** Executes one command per line of {@code input}. The agent keeps running after the end of the input. */
     public void obey(Reader input) {
         try (var lines = new BufferedReader(input)) {
             for (String line = lines.readLine(); line != null && ended.getCount() > 0; line = lines.readLine()) {
@@ -171,14 +171,14 @@ public final class GossipAgent {
                 case "keyring" -> keyring(rest);
                 case "stats" -> tellStats();
                 case "leave" -> close();
-                default -> refuse("", new BadInput("no such command: allowed are " + COMMANDS));
+                default -> refuse("", new BadInput("unknown command: expected one of " + COMMANDS));
             }
         } catch (BadInput | IllegalArgumentException | IllegalStateException e) {
             refuse(words[0], e);
         }
     }
 
-    /** Tells no more of a line than its command: there may be a key in it. */
+    /** Reports a failed command. The arguments are omitted because they may contain a key. */
     private void refuse(String command, Throwable failure) {
         events.event("refused")
                 .with("command", command)
@@ -189,14 +189,14 @@ public final class GossipAgent {
     private static String[] words(String line, int number, String allowed) {
         String[] words = line.split(" +", number);
         if (words.length < number) {
-            throw new BadInput("too few words: allowed is " + allowed);
+            throw new BadInput("too few arguments: expected " + allowed);
         }
         return words;
     }
 
     private void broadcast(String text) {
         if (!gossip.broadcast(Bytes.utf8(text))) {
-            throw new BadInput("too many broadcasts are on their way: try again");
+            throw new BadInput("too many broadcasts are queued: try again");
         }
     }
 
@@ -231,8 +231,8 @@ public final class GossipAgent {
     }
 
     private void keyring(String rest) {
-        KeyRing ring =
-                gossip.keyRing().orElseThrow(() -> new BadInput("nothing is encrypted here: start it with --key-file"));
+        KeyRing ring = gossip.keyRing()
+                .orElseThrow(() -> new BadInput("encryption is not enabled: start the agent with --key-file"));
         String[] words = rest.split(" +", -1);
         if (words.length == 2) {
             byte[] key = KeyFile.key("the key", words[1]);
@@ -240,16 +240,16 @@ public final class GossipAgent {
                 case "add" -> ring.install(key);
                 case "use" -> ring.use(key);
                 case "remove" -> ring.remove(key);
-                default -> throw new BadInput("allowed are keyring add|use|remove KEY and keyring list");
+                default -> throw new BadInput("expected keyring add|use|remove KEY or keyring list");
             };
             switch (outcome) {
                 case DONE, UNCHANGED -> {}
                 case UNKNOWN_KEY -> throw new BadInput("the key is not in the ring: add it first");
-                case PRIMARY_KEY -> throw new BadInput("the key is the primary: use another one first");
+                case PRIMARY_KEY -> throw new BadInput("cannot remove the primary key: use another one first");
                 case FULL -> throw new BadInput("the ring has " + KeyRing.MAX_KEYS + " keys: remove one first");
             }
         } else if (!rest.equals("list")) {
-            throw new BadInput("allowed are keyring add|use|remove KEY and keyring list");
+            throw new BadInput("expected keyring add|use|remove KEY or keyring list");
         }
         events.event("keyring")
                 .with("keys", ring.keys().stream().map(KeyRing.Key::fingerprint).toList())
@@ -273,7 +273,10 @@ public final class GossipAgent {
                 .say();
     }
 
-    /** Leaves, tells of it, and ends {@link #run}. Idempotent, from any thread: who comes second waits for the end. */
+    /**
+     * Leaves the cluster, prints the final event and makes {@link #run} return. Thread-safe and idempotent; a
+     * concurrent call blocks until the first has finished.
+     */
     public void close() {
         try {
             if (!left.compareAndSet(false, true)) {

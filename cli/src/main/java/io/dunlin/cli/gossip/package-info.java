@@ -1,4 +1,6 @@
-/** The agent of {@code overlay-node gossip}: a member of a cluster and nothing else, which tells what it sees and takes commands. */
+/**
+ * The agent behind {@code overlay-node gossip}: a gossip-only cluster member that prints events and accepts commands.
+ */
 @NullMarked
 package io.dunlin.cli.gossip;
 

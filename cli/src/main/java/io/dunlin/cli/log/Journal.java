@@ -7,18 +7,25 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The journal of systemd, where it takes a program's standard error: it reads a line's priority from a number in front of it (sd-daemon(3)). */
+/**
+ * Supports logging to the systemd journal through standard error. The journal reads the priority of each line from a
+ * numeric prefix (sd-daemon(3)).
+ */
 final class Journal {
     private static final Path STANDARD_ERROR = Path.of("/proc/self/fd/2");
 
     private Journal() {}
 
-    /** Whether standard error goes there, and not to a file or another program. */
+    /** Returns whether standard error is connected to the journal. */
     static boolean isStandardError() {
         return isAt(System.getenv("JOURNAL_STREAM"), STANDARD_ERROR);
     }
 
-    /** @param stream device and inode of the journal's end, as {@code JOURNAL_STREAM} has them; null: there is none */
+    /**
+     * Returns whether a file descriptor refers to the journal stream.
+     *
+     * @param stream the value of {@code JOURNAL_STREAM} (device and inode), or null if it is not set
+     */
     static boolean isAt(@Nullable String stream, Path descriptor) {
         if (stream == null) {
             return false;
@@ -27,11 +34,11 @@ final class Journal {
             Map<String, Object> file = Files.readAttributes(descriptor, "unix:dev,ino");
             return stream.equals(file.get("dev") + ":" + file.get("ino"));
         } catch (IOException | RuntimeException e) {
-            return false; // no Linux
+            return false; // not Linux
         }
     }
 
-    /** Puts the priority in front of each line. */
+    /** Prefixes each line with its priority. */
     static String lines(LogLevel level, String text) {
         String priority = switch (level) {
             case ERROR -> "<3>";

@@ -13,9 +13,9 @@ import java.util.Locale;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** What a line of the log looks like. Every event is one line, but for the stack of a failure in {@link #TEXT}. */
+/** The format of log output. Each event is one line, except for stack traces in {@link #TEXT}. */
 public enum LogFormat {
-    /** For people: {@code 2026-01-31T12:00:00.000Z WARN node host1: peers failed: host2}. */
+    /** Human-readable text, such as {@code 2026-01-31T12:00:00.000Z WARN node host1: peers failed: host2}. */
     TEXT {
         @Override
         public String line(Instant time, LogLevel level, String message, @Nullable Throwable failure) {
@@ -23,7 +23,10 @@ public enum LogFormat {
             return failure == null ? line : line + System.lineSeparator() + printable(stack(failure));
         }
     },
-    /** For programs: an object with {@code time}, {@code level}, {@code message} and, where something failed, {@code failure}. */
+    /**
+     * One JSON object per event, with {@code time}, {@code level}, {@code message} and, if there is a stack trace,
+     * {@code failure}.
+     */
     JSON {
         @Override
         public String line(Instant time, LogLevel level, String message, @Nullable Throwable failure) {
@@ -39,7 +42,7 @@ public enum LogFormat {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    /** One event, without the end of the line. */
+    /** Formats one event, without a trailing line separator. */
     public abstract String line(Instant time, LogLevel level, String message, @Nullable Throwable failure);
 
     private static String stack(Throwable failure) {
@@ -48,7 +51,7 @@ public enum LogFormat {
         return stack.toString();
     }
 
-    /** A failure's message may have several lines, of which none is to look like one of the log. */
+    /** Sanitizes and indents a stack trace, so that a multi-line exception message cannot be mistaken for log lines. */
     private static String printable(String stack) {
         var lines = new StringJoiner(System.lineSeparator());
         stack.lines().forEach(line -> {
@@ -58,7 +61,7 @@ public enum LogFormat {
         return lines.toString();
     }
 
-    /** As it is typed. */
+    /** Returns the name as written on the command line. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -3,7 +3,7 @@ package io.dunlin.cli.log;
 import java.util.Locale;
 import java.util.logging.Level;
 
-/** How much is logged: this and everything above it. The names are SLF4J's. */
+/** The minimum severity that is logged. The names match SLF4J's levels. */
 public enum LogLevel {
     ERROR,
     WARN,
@@ -21,7 +21,7 @@ public enum LogLevel {
         };
     }
 
-    /** The one that slf4j-jdk14 gives its lines this level for. */
+    /** Returns the SLF4J level that slf4j-jdk14 maps to the given {@code java.util.logging} level. */
     static LogLevel of(Level level) {
         for (LogLevel each : values()) {
             if (level.intValue() >= each.level().intValue()) {
@@ -31,7 +31,7 @@ public enum LogLevel {
         return TRACE;
     }
 
-    /** As it is typed. */
+    /** Returns the name as written on the command line. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -8,7 +8,7 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
-/** Hands events on to another handler, but says what repeats itself once a minute, with a count. Any thread. */
+/** A log handler that suppresses repeated events and reports their count once a minute. Thread-safe. */
 final class OncePerMinute extends Handler {
     private static final Executor IN_A_MINUTE = CompletableFuture.delayedExecutor(
             RepeatedEvents.PAUSE.toMillis(),
@@ -18,14 +18,18 @@ final class OncePerMinute extends Handler {
     private final Handler next;
     private final Executor inAMinute;
     private final InstantSource clock;
-    private final RepeatedEvents repeated = new RepeatedEvents(); // under this
-    private boolean isCounting; // under this
+    private final RepeatedEvents repeated = new RepeatedEvents(); // guarded by this
+    private boolean isCounting; // guarded by this
 
     OncePerMinute(Handler next) {
         this(next, IN_A_MINUTE, InstantSource.system());
     }
 
-    /** @param inAMinute runs a task {@link RepeatedEvents#PAUSE} later */
+    /**
+     * Creates a handler with the given timer and clock.
+     *
+     * @param inAMinute runs a task after a delay of {@link RepeatedEvents#PAUSE}
+     */
     OncePerMinute(Handler next, Executor inAMinute, InstantSource clock) {
         this.next = next;
         this.inAMinute = inAMinute;
@@ -44,7 +48,10 @@ final class OncePerMinute extends Handler {
         }
     }
 
-    /** Nothing more may be logged that would tell them. Events that were first said later than others are due later. */
+    /**
+     * Publishes the counts that are due, without waiting for another event to trigger them. Reschedules itself while
+     * counts are pending.
+     */
     private synchronized void tellCounts() {
         repeated.due(clock.instant()).forEach(next::publish);
         isCounting = repeated.hasCounts();

@@ -8,19 +8,19 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** Where the library's log goes: to standard error, through {@code java.util.logging}, which keeps such settings for the whole JVM. */
+/** Sends the library's log to standard error through {@code java.util.logging}. The settings apply to the whole JVM. */
 public final class ProgramLog {
-    /** Held here, as the JDK forgets loggers that nobody else refers to, and their levels with them. */
+    /** A strong reference, because the JDK garbage-collects unreferenced loggers and loses their levels. */
     private static final Logger ROOT = Logger.getLogger("");
 
     private static final Logger DUNLIN = Logger.getLogger("io.dunlin");
 
-    /** MicroRaft logs each ordinary change of the managers as a warning. */
+    /** Configured separately, because MicroRaft logs routine changes among the managers as warnings. */
     private static final Logger MICRORAFT = Logger.getLogger("io.microraft");
 
     private ProgramLog() {}
 
-    /** Logs so from now on. Of other people's libraries only warnings are of interest, unless everything is asked for. */
+    /** Sets the log level and format. At level {@code INFO}, third-party libraries log only warnings and errors. */
     public static void configure(LogLevel level, LogFormat format) {
         for (Handler each : List.of(ROOT.getHandlers())) {
             ROOT.removeHandler(each);

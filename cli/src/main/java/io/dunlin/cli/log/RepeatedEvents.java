@@ -9,14 +9,24 @@ import java.util.Map;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
-/** Finds events that say again what was said within the last minute. They are counted, and the count is told when the minute is over. One thread at a time. */
+/**
+ * Detects log events that repeat within a minute, and counts them for a summary at the end of that minute. Not
+ * thread-safe.
+ */
 final class RepeatedEvents {
     static final Duration PAUSE = Duration.ofMinutes(1);
 
-    /** Others have a say in what there is to log: beyond these, nothing is held back. */
+    /**
+     * The maximum number of distinct events tracked, because remote peers can influence what is logged. Further events
+     * are not suppressed.
+     */
     private static final int MOST = 512;
 
-    /** @param failure one message may come with several, each of which is news */
+    /**
+     * The identity of an event.
+     *
+     * @param failure the exception as a string; the same message with a different exception is a different event
+     */
     private record Text(Level level, String message, String failure) {
         static Text of(LogRecord event) {
             return new Text(event.getLevel(), String.valueOf(event.getMessage()), String.valueOf(event.getThrown()));
@@ -32,13 +42,13 @@ final class RepeatedEvents {
         }
     }
 
-    /** In the order in which they were said. */
+    /** The recent events, in order of first occurrence. */
     private final Map<Text, Said> recent = new LinkedHashMap<>();
 
-    /** Whether the event is to be held back, as the same was said. Call {@link #due} first. */
+    /** Returns whether the event is a repeat and should be suppressed. Call {@link #due} first. */
     boolean isRepeated(LogRecord event) {
         if (event.getLevel().intValue() < Level.INFO.intValue()) {
-            return false; // who asks for so much wants all of it
+            return false; // debug and trace output is never suppressed
         }
         Text text = Text.of(event);
         Said said = recent.get(text);
@@ -50,17 +60,17 @@ final class RepeatedEvents {
         return said != null;
     }
 
-    /** Whether there are counts to be told later. */
+    /** Returns whether any repeat counts are waiting to be reported. */
     boolean hasCounts() {
         return recent.values().stream().anyMatch(said -> said.repeats > 0);
     }
 
-    /** Forgets what was said a minute ago or earlier, and returns an event for each that was repeated since. */
+    /** Expires the events first seen at least a minute ago, and returns a summary for each one that was repeated. */
     List<LogRecord> due(Instant now) {
         return take(now.minus(PAUSE), now);
     }
 
-    /** The same for all there is, at the program's end. */
+    /** Expires all events and returns their summaries. Called at shutdown. */
     List<LogRecord> rest(Instant now) {
         return take(Instant.MAX, now);
     }

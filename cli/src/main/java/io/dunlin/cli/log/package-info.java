@@ -1,4 +1,4 @@
-/** How the program logs: which lines, and in which format. What logs is the library, through SLF4J. */
+/** Configures the level and format of the program's log. The library writes the log through SLF4J. */
 @NullMarked
 package io.dunlin.cli.log;
 

@@ -61,10 +61,8 @@ public final class KeyFile {
         try {
             key = Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
-            throw new BadInput(
-                    what + ": invalid base64: expected a base64-encoded key of 16, 24 or 32 bytes"); // the cause
-            // would show
-            // some of it
+            // The cause is omitted because it would reveal part of the key.
+            throw new BadInput(what + ": invalid base64: expected a base64-encoded key of 16, 24 or 32 bytes");
         }
         if (!KeyRing.isKeyLength(key.length)) {
             throw new BadInput(what + ": invalid key length of " + key.length + " bytes: expected 16, 24 or 32");

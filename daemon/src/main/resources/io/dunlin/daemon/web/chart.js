@@ -1,4 +1,4 @@
-// Draws what passed within the last two minutes: sent upwards, received downwards, drops as marks in the middle.
+// Draws the traffic of the last two minutes: sent above the axis, received below it, and drops as marks on it.
 
 import {set, svg, write} from './dom.js';
 import {bits} from './text.js';
@@ -8,8 +8,8 @@ const WIDTH = 360;
 const HEIGHT = 120;
 const MIDDLE = HEIGHT / 2;
 
-/** An idle node's few bytes are not to look like a storm: bytes a second that fill the chart at least. */
-const LEAST = 2500;
+/** The minimum full-scale value in bytes per second, so that the traffic of an idle node does not fill the chart. */
+const MIN_SCALE = 2500;
 
 const samples = [];
 const drawing = document.getElementById('traffic');
@@ -20,15 +20,15 @@ const received = svg('path', {class: 'received'});
 const drops = svg('path', {class: 'dropped'});
 drawing.append(svg('line', {class: 'axis', x1: 0, x2: WIDTH, y1: MIDDLE, y2: MIDDLE}), sent, received, drops);
 
-/** Adds a second to the chart. */
+/** Appends one sample to the chart and redraws it. */
 export function drawTraffic(rates) {
   samples.push(rates);
   if (samples.length > SAMPLES) {
     samples.shift();
   }
-  const most = samples.reduce((top, each) => Math.max(top, each.sent, each.received), LEAST);
-  set(sent, 'd', area(samples.map(each => MIDDLE - 2 - each.sent / most * (MIDDLE - 6)), MIDDLE - 1));
-  set(received, 'd', area(samples.map(each => MIDDLE + 2 + each.received / most * (MIDDLE - 6)), MIDDLE + 1));
+  const scale = samples.reduce((top, each) => Math.max(top, each.sent, each.received), MIN_SCALE);
+  set(sent, 'd', area(samples.map(each => MIDDLE - 2 - each.sent / scale * (MIDDLE - 6)), MIDDLE - 1));
+  set(received, 'd', area(samples.map(each => MIDDLE + 2 + each.received / scale * (MIDDLE - 6)), MIDDLE + 1));
   set(drops, 'd', samples.map((each, i) => each.dropped > 0 ? `M${x(i)} ${MIDDLE - 1.5}v3` : '').join('') || 'M0 0');
   write(document.getElementById('sent'), bits(rates.sent));
   write(document.getElementById('received'), bits(rates.received));

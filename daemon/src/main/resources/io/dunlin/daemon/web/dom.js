@@ -1,13 +1,13 @@
-// Makes elements. Text is always set as text, never as markup: names and paths come from other people.
+// Creates and updates DOM elements. Text is never inserted as markup, because names and paths are untrusted.
 
 const SVG = 'http://www.w3.org/2000/svg';
 
-/** An element with these attributes and children; strings become text. */
+/** Creates an HTML element with the given attributes and children. Strings become text nodes. */
 export function html(tag, attributes = {}, ...children) {
   return filled(document.createElement(tag), attributes, children);
 }
 
-/** The same for what stands in a drawing. */
+/** Creates an SVG element with the given attributes and children. */
 export function svg(tag, attributes = {}, ...children) {
   return filled(document.createElementNS(SVG, tag), attributes, children);
 }
@@ -20,7 +20,7 @@ function filled(element, attributes, children) {
   return element;
 }
 
-/** Sets an attribute if it has another value; null and false take it away. */
+/** Sets an attribute if its value has changed. Null, undefined and false remove it. */
 export function set(element, name, value) {
   if (value === null || value === undefined || value === false) {
     element.removeAttribute(name);
@@ -29,7 +29,7 @@ export function set(element, name, value) {
   }
 }
 
-/** Sets the text if it is another. */
+/** Sets the text content if it has changed. */
 export function write(element, text) {
   if (element.textContent !== text) {
     element.textContent = text;
@@ -37,11 +37,11 @@ export function write(element, text) {
 }
 
 /**
- * Brings the children of an element in line with items, and keeps those that are there already: only what changes is drawn anew.
+ * Updates the children of an element to match the items. Existing children are reused, so only changes are redrawn.
  *
- * @param key tells an item from all others
- * @param make makes an element
- * @param update has it show the item
+ * @param key returns the unique key of an item
+ * @param make creates the element for an item
+ * @param update updates an element to show its item
  */
 export function reconcile(parent, items, key, make, update) {
   const known = parent.known ??= new Map();

@@ -1,33 +1,33 @@
-// Where hosts and endpoints are on the map. The same hosts are always at the same places.
+// Computes the positions of hosts and endpoints on the map. The layout is deterministic.
 
 import {compare} from './text.js';
 
-/** The angle by which sunflowers place their seeds: no two ever line up. */
+/** The golden angle, which spreads the dots in a sunflower spiral so that no two line up. */
 const GOLDEN = Math.PI * (3 - Math.sqrt(5));
 
 const HUB = 13;
 const SPACE = 8.4;
 const LABEL = 36;
 
-/** The place of an endpoint around the middle of its host. */
-export function seed(i) {
+/** Returns the position of the i-th endpoint relative to the center of its host. */
+export function dotPosition(i) {
   const radius = HUB + 6 + SPACE * (Math.sqrt(i + 1) - 1);
   return {x: radius * Math.cos(i * GOLDEN), y: radius * Math.sin(i * GOLDEN)};
 }
 
-/** How much room a host needs. It grows in steps, so that the map stays as it is when single endpoints come and go. */
-function room(endpoints) {
+/** Returns the radius of a host. It grows in steps, so that adding or removing one endpoint rarely changes the layout. */
+function hostRadius(endpoints) {
   const rings = Math.ceil(Math.sqrt(endpoints + 1));
   return HUB + 10 + SPACE * rings;
 }
 
 /**
- * Places hosts side by side from the middle outwards: this node first, the others by their names.
+ * Places the hosts on a spiral from the center outwards: this node first, then the others by name.
  *
- * @param width of the drawing, as its height in any unit
- * @return places by name, with their room, and the box around all: round, unless another shape shows them much larger
+ * @param width the width of the drawing, in the same unit as its height
+ * @return each host's position and radius by name, and the bounding box; the spiral is round unless an ellipse fits much better
  */
-export function places(hosts, width, height) {
+export function layOut(hosts, width, height) {
   const size = each => Math.min(width / each.box.width, height / each.box.height);
   return [1, 0.7, 1.4, 1.9, 2.5].map(wide => spiral(hosts, wide)).reduce((best, each) => size(each) > size(best) * 1.25 ? each : best);
 }
@@ -37,7 +37,7 @@ function spiral(hosts, wide) {
   const placed = [];
   let turn = 0;
   for (const host of sorted) {
-    const radius = room(host.endpoints.length);
+    const radius = hostRadius(host.endpoints.length);
     let place = {x: 0, y: 0, radius, name: host.name};
     while (placed.some(other => overlap(place, other))) {
       turn += 0.12;
@@ -45,7 +45,7 @@ function spiral(hosts, wide) {
       place = {x: distance * Math.cos(turn) * wide, y: distance * Math.sin(turn), radius, name: host.name};
     }
     placed.push(place);
-    turn = Math.max(0, turn - 5); // smaller ones fill what larger ones left
+    turn = Math.max(0, turn - 5); // step back, so that small hosts fill the gaps between large ones
   }
   return {byName: new Map(placed.map(place => [place.name, place])), box: box(placed)};
 }

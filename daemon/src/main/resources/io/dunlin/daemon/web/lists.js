@@ -1,13 +1,13 @@
-// The same as on the map, as lists: for those who read, compare or use no pointer.
+// Shows the data of the map as sortable tables, which are also accessible by keyboard and screen reader.
 
 import {html, reconcile, set, write} from './dom.js';
 import {matches} from './model.js';
-import {ago, bits, compare, whole} from './text.js';
+import {ago, bits, compare, integer} from './text.js';
 
-/** A column: its title, a cell's text, and what rows are sorted by if not by the text. "state" colours the text. */
-const column = (title, text, {by = text, state = null, isNumber = false, colour = null} = {}) => ({title, text, by, state, isNumber, colour});
+/** Defines a column by its title and cell text. "by" is the sort key, by default the text; "state" selects the status color. */
+const column = (title, text, {by = text, state = null, isNumber = false, color = null} = {}) => ({title, text, by, state, isNumber, color});
 
-const NETWORK = column('Network', row => row.network, {colour: row => row.colour});
+const NETWORK = column('Network', row => row.network, {color: row => row.color});
 
 const LISTS = [
   {
@@ -30,18 +30,18 @@ const LISTS = [
       column('State', row => row.isSelf ? 'this node' : row.state, {state: row => row.state}),
       column('Packets', row => row.isSelf || row.state === 'failed' ? '' : row.packets, {state: row => row.packets}),
       column('Data path', row => row.address),
-      column('Last answer', row => row.lastContact ? ago(row.lastContact) : ''),
-      column('Endpoints', row => whole(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
+      column('Last contact', row => row.lastContact ? ago(row.lastContact) : ''),
+      column('Endpoints', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
     ],
   },
   {
     id: 'networks', title: 'Networks', items: now => now.networks, key: row => row.name,
     columns: [
-      column('Name', row => row.name, {colour: row => row.colour}),
+      column('Name', row => row.name, {color: row => row.color}),
       column('VNI', row => String(row.vni), {by: row => row.vni, isNumber: true}),
       column('Subnets', row => row.subnets.join(', ')),
-      column('Kind', row => [row.encrypted ? 'encrypted' : 'in the clear', row.internal ? 'internal' : ''].filter(Boolean).join(', ')),
-      column('Endpoints', row => whole(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
+      column('Kind', row => [row.encrypted ? 'encrypted' : 'unencrypted', row.internal ? 'internal' : ''].filter(Boolean).join(', ')),
+      column('Endpoints', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
       column('Sent', row => bits(row.sent), {by: row => row.sent, isNumber: true}),
       column('Received', row => bits(row.received), {by: row => row.received, isNumber: true}),
     ],
@@ -54,7 +54,7 @@ const LISTS = [
       column('Address', row => row.vips.join(', ') || row.mode),
       column('Ports', row => row.ports.join(', ') || 'all'),
       column('Backends', row => `${row.healthy} of ${row.backends.length} healthy`, {by: row => row.healthy, state: row => serviceState(row)}),
-      column('Connections', row => whole(row.connections), {by: row => row.connections, isNumber: true}),
+      column('Connections', row => integer(row.connections), {by: row => row.connections, isNumber: true}),
     ],
   },
 ];
@@ -73,7 +73,7 @@ panel.append(table, nothing);
 
 let shown = LISTS[0];
 let sortedBy = 0;
-let isDown = false;
+let isDescending = false;
 let redraw = () => {};
 
 for (const list of LISTS) {
@@ -95,7 +95,7 @@ showHead();
 function show(list) {
   shown = list;
   sortedBy = 0;
-  isDown = false;
+  isDescending = false;
   showHead();
   redraw();
 }
@@ -119,28 +119,28 @@ function showHead() {
 }
 
 function sort(i) {
-  isDown = i === sortedBy ? !isDown : shown.columns[i].isNumber;
+  isDescending = i === sortedBy ? !isDescending : shown.columns[i].isNumber;
   sortedBy = i;
   markSorted();
   redraw();
 }
 
 function markSorted() {
-  [...head.children].forEach((cell, i) => set(cell, 'aria-sort', i === sortedBy ? (isDown ? 'descending' : 'ascending') : null));
+  [...head.children].forEach((cell, i) => set(cell, 'aria-sort', i === sortedBy ? (isDescending ? 'descending' : 'ascending') : null));
 }
 
-/** Shows the lists as they are now, without what the search does not find. */
+/** Redraws the tables with the rows that match the search. */
 export function drawLists(now, search) {
   redraw = () => drawLists(now, search);
   for (const list of LISTS) {
     list.found = list.items(now).filter(row => matches(search, list.columns.map(each => each.text(row)), list.id === 'services' ? row.backends.map(backend => backend.name) : ''));
-    write(list.count, whole(list.found.length));
+    write(list.count, integer(list.found.length));
   }
   const {by} = shown.columns[sortedBy];
   const order = (one, other) => typeof by(one) === 'number' ? by(one) - by(other) : compare(by(one), by(other));
-  reconcile(rows, shown.found.sort((one, other) => isDown ? order(other, one) : order(one, other)), shown.key, makeRow, drawRow);
+  reconcile(rows, shown.found.sort((one, other) => isDescending ? order(other, one) : order(one, other)), shown.key, makeRow, drawRow);
   nothing.hidden = shown.found.length > 0;
-  write(nothing, search ? `Nothing here matches “${search}”.` : 'There are none.');
+  write(nothing, search ? `Nothing here matches “${search}”.` : 'No entries.');
 }
 
 function makeRow() {
@@ -154,8 +154,8 @@ function drawRow(element, row) {
     if (each.state) {
       set(text, 'class', 'state ' + each.state(row).replace(' ', '-'));
     }
-    if (each.colour) {
-      set(text, 'class', 'network c' + each.colour(row));
+    if (each.color) {
+      set(text, 'class', 'network c' + each.color(row));
     }
   });
 }

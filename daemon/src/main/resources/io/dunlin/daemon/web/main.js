@@ -1,40 +1,40 @@
-// The page: asks the node each second, and has all parts show the answer.
+// Entry point: polls the node once a second and updates every part of the page.
 
 import {drawTraffic} from './chart.js';
 import {html, reconcile, set, write} from './dom.js';
 import {drawLists} from './lists.js';
 import {drawMap} from './map.js';
 import {model} from './model.js';
-import {counted, perSecond, typed, whole} from './text.js';
+import {counted, perSecond, kebabCase, integer} from './text.js';
 
-const PAUSE = 1000;
+const POLL_INTERVAL = 1000;
 
-/** A tunnel that has lost its other end says nothing. The node itself ends each answer after as long. */
-const PATIENCE = 10_000;
-const MOST_DROPS = 8;
+/** The request timeout in milliseconds, which detects a dead tunnel. The node uses the same timeout for its responses. */
+const REQUEST_TIMEOUT = 10_000;
+const MAX_DROP_REASONS = 8;
 
 const at = id => document.getElementById(id);
 const search = at('search');
 let now = null;
 
-async function ask(question) {
-  const answer = await fetch('v1/' + question, {signal: AbortSignal.timeout(PATIENCE)});
-  if (!answer.ok) {
-    throw new Error((await answer.text()).trim());
+async function get(resource) {
+  const response = await fetch('v1/' + resource, {signal: AbortSignal.timeout(REQUEST_TIMEOUT)});
+  if (!response.ok) {
+    throw new Error((await response.text()).trim());
   }
-  return answer.json();
+  return response.json();
 }
 
-async function look() {
+async function refresh() {
   try {
-    const [status, stats] = await Promise.all([ask('status'), ask('stats')]);
+    const [status, stats] = await Promise.all([get('status'), get('stats')]);
     now = model(status, stats, now, performance.now());
     drawTraffic(now.rates);
     draw();
   } catch (error) {
-    const isGone = error instanceof TypeError || error.name === 'TimeoutError'; // otherwise the program answers, and has no node yet
-    set(at('health'), 'class', 'health ' + (isGone ? 'bad' : 'waits'));
-    write(at('health'), isGone ? 'The node does not answer' : error.message);
+    const isUnreachable = error instanceof TypeError || error.name === 'TimeoutError'; // otherwise the daemon is up but its node has not started
+    set(at('health'), 'class', 'health ' + (isUnreachable ? 'bad' : 'waits'));
+    write(at('health'), isUnreachable ? 'The node is not responding' : error.message);
   }
 }
 
@@ -53,11 +53,11 @@ function draw() {
 }
 
 function drawHealth() {
-  const {troubles} = now;
-  const isBad = troubles.some(trouble => trouble.level === 'bad');
-  set(at('health'), 'class', 'health ' + (isBad ? 'bad' : troubles.length ? 'poor' : 'good'));
-  write(at('health'), troubles.length ? counted(troubles.length, 'thing needs', 'things need') + ' attention' : 'All is well');
-  const items = troubles.length ? troubles : [{level: 'good', what: 'Nothing', why: `${counted(now.hosts.length, 'node')} and ${counted(now.endpoints.length, 'endpoint')} are up`}];
+  const {problems} = now;
+  const isBad = problems.some(problem => problem.level === 'bad');
+  set(at('health'), 'class', 'health ' + (isBad ? 'bad' : problems.length ? 'poor' : 'good'));
+  write(at('health'), problems.length ? counted(problems.length, 'problem needs', 'problems need') + ' attention' : 'Healthy');
+  const items = problems.length ? problems : [{level: 'good', what: 'No problems', why: `${counted(now.hosts.length, 'node')} and ${counted(now.endpoints.length, 'endpoint')} are up`}];
   reconcile(at('attention'), items, item => item.what + item.why, () => html('li', {}, html('strong'), html('span')), (element, item) => {
     set(element, 'class', item.level);
     write(element.children[0], item.what);
@@ -71,26 +71,26 @@ function drawLegend() {
     button.addEventListener('click', () => choose(network.name));
     return button;
   }, (button, network) => {
-    set(button, 'class', 'network c' + network.colour);
+    set(button, 'class', 'network c' + network.color);
     set(button, 'aria-pressed', String(search.value === network.name));
   });
 }
 
 function drawDrops() {
   const all = Object.entries(now.drops).sort((one, other) => other[1] - one[1]);
-  const most = all[0]?.[1] ?? 0;
-  const shown = all.slice(0, MOST_DROPS).map(([reason, count]) => ({reason: typed(reason), count}));
+  const max = all[0]?.[1] ?? 0;
+  const shown = all.slice(0, MAX_DROP_REASONS).map(([reason, count]) => ({reason: kebabCase(reason), count}));
   write(at('dropped'), perSecond(now.rates.dropped));
   reconcile(at('drops'), shown.length ? shown : [{reason: 'none', count: 0}], item => item.reason, () => html('li', {}, html('span'), html('meter', {min: 0}), html('span', {class: 'number'})), (element, item) => {
     write(element.children[0], item.reason);
-    set(element.children[1], 'max', most || 1);
+    set(element.children[1], 'max', max || 1);
     set(element.children[1], 'value', item.count);
     set(element.children[1], 'aria-label', item.reason);
-    write(element.children[2], whole(item.count));
+    write(element.children[2], integer(item.count));
   });
 }
 
-/** Searches for a name, or for everything if it was searched for already. */
+/** Filters by a name, or clears the filter if that name is already selected. */
 function choose(name) {
   search.value = search.value === name ? '' : name;
   draw();
@@ -107,8 +107,8 @@ document.addEventListener('keydown', event => {
   }
 });
 
-/** The chosen theme; null: the system's. Browsers that keep nothing for pages throw when they are asked. */
-function keptTheme() {
+/** Returns the saved theme, or null for the system theme. localStorage throws if the browser has storage disabled. */
+function savedTheme() {
   try {
     return localStorage.getItem('theme');
   } catch {
@@ -116,30 +116,30 @@ function keptTheme() {
   }
 }
 
-function keepTheme(theme) {
+function saveTheme(theme) {
   try {
     localStorage.setItem('theme', theme);
   } catch {
-    // it holds until the page is closed
+    // storage is disabled: the theme lasts until the page is closed
   }
 }
 
 function applyTheme(theme) {
   set(document.documentElement, 'data-theme', theme);
 }
-applyTheme(keptTheme());
+applyTheme(savedTheme());
 at('theme').addEventListener('click', () => {
   const chosen = document.documentElement.dataset.theme;
   const isDark = chosen ? chosen === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
   const theme = isDark ? 'light' : 'dark';
-  keepTheme(theme);
+  saveTheme(theme);
   applyTheme(theme);
 });
 
 async function watch() {
   if (!document.hidden) {
-    await look();
+    await refresh();
   }
-  setTimeout(watch, PAUSE);
+  setTimeout(watch, POLL_INTERVAL);
 }
 watch();

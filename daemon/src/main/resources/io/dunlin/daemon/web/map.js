@@ -1,35 +1,37 @@
-// Draws the map: each node with its endpoints around it, as the seeds of a flower, and the ways from this node to the others.
+// Draws the map: each node with its endpoints as dots around it, and the paths from this node to its peers.
 
 import {reconcile, set, svg, write} from './dom.js';
-import {places, seed} from './layout.js';
+import {dotPosition, layOut} from './layout.js';
 import {matches} from './model.js';
 import {bits, counted} from './text.js';
 
-/** Endpoints beyond these would be drawn on top of each other on most screens. */
-const MOST_SEEDS = 1200;
+/** The maximum number of endpoints drawn per host. More would overlap on most screens. */
+const MAX_DOTS = 1200;
 
 const drawing = document.getElementById('map');
-const ways = svg('g', {class: 'ways'});
+const paths = svg('g', {class: 'paths'});
 const hosts = svg('g', {class: 'hosts'});
 const tip = document.getElementById('tip');
-drawing.append(ways, hosts);
+drawing.append(paths, hosts);
 
 let layout;
 
-/** How much larger labels are drawn, as the whole map is drawn smaller. */
+/** The scale factor that keeps labels readable when the map is scaled down. */
 let zoom = 1;
 let shape = '';
 
 /**
- * @param search dims what it does not find
- * @param choose gets the name of a host that somebody clicks
+ * Redraws the map.
+ *
+ * @param search the search text; items that do not match are dimmed
+ * @param choose called with the name of a host when it is clicked
  */
 export function drawMap(now, search, choose) {
   const {clientWidth: width, clientHeight: height} = drawing;
   const next = width + ':' + height + now.hosts.map(host => host.name + ':' + Math.ceil(Math.sqrt(host.endpoints.length + 1))).join();
   if (next !== shape) {
     shape = next;
-    layout = places(now.hosts, width, height);
+    layout = layOut(now.hosts, width, height);
     const box = view(layout.box, width);
     zoom = Math.min(1.6, Math.max(1, box[2] / width, box[3] / height));
     set(drawing, 'viewBox', box.join(' '));
@@ -37,9 +39,9 @@ export function drawMap(now, search, choose) {
   }
   set(drawing, 'class', search ? 'searched' : null);
   const self = layout.byName.get(now.node);
-  reconcile(ways, now.hosts.filter(host => !host.isSelf), host => host.name, () => svg('line'), (line, host) => {
+  reconcile(paths, now.hosts.filter(host => !host.isSelf), host => host.name, () => svg('line'), (line, host) => {
     const place = layout.byName.get(host.name);
-    set(line, 'class', 'way ' + (host.state === 'failed' ? 'failed' : host.packets));
+    set(line, 'class', 'path ' + (host.state === 'failed' ? 'failed' : host.packets));
     set(line, 'x1', Math.round(self.x));
     set(line, 'y1', Math.round(self.y));
     set(line, 'x2', Math.round(place.x));
@@ -48,16 +50,16 @@ export function drawMap(now, search, choose) {
   reconcile(hosts, now.hosts, host => host.name, host => makeHost(host, choose), (element, host) => drawHost(element, host, search));
 }
 
-/** All hosts. A few of them stay in the middle, and do not fill the screen. */
-function view({left, top, width, height}, room) {
-  const wider = Math.max(0, Math.min(560, room) - width);
-  const higher = Math.max(0, Math.min(400, room * 0.8) - height);
+/** Returns a view box that contains all hosts. Its minimum size keeps a small cluster from filling the screen. */
+function view({left, top, width, height}, availableWidth) {
+  const wider = Math.max(0, Math.min(560, availableWidth) - width);
+  const higher = Math.max(0, Math.min(400, availableWidth * 0.8) - height);
   return [left - wider / 2, top - higher / 2, width + wider, height + higher].map(Math.round);
 }
 
 function makeHost(host, choose) {
   const element = svg('g', {role: 'button', tabindex: 0},
-    svg('circle', {class: 'ground'}), svg('g', {class: 'seeds'}), svg('circle', {class: 'hub', r: 9}), svg('text', {class: 'name'}), svg('text', {class: 'count'}));
+    svg('circle', {class: 'ground'}), svg('g', {class: 'dots'}), svg('circle', {class: 'hub', r: 9}), svg('text', {class: 'name'}), svg('text', {class: 'count'}));
   element.addEventListener('click', () => choose(host.name));
   element.addEventListener('keydown', event => {
     if (event.key === 'Enter' || event.key === ' ') {
@@ -71,7 +73,7 @@ function makeHost(host, choose) {
 function drawHost(element, host, search) {
   const place = layout.byName.get(host.name);
   const isFound = matches(search, host.name, host.address, host.state) || host.endpoints.some(endpoint => isFoundIn(endpoint, search));
-  const [ground, seeds, , name, count] = element.children;
+  const [ground, dots, , name, count] = element.children;
   set(element, 'transform', `translate(${Math.round(place.x)} ${Math.round(place.y)})`);
   set(element, 'class', ['host', host.isSelf ? 'self' : '', host.state.replace(' ', '-'), host.packets, isFound ? '' : 'dim'].join(' '));
   set(element, 'aria-label', `${host.name}, ${host.isSelf ? 'this node' : host.state}, ${counted(host.endpoints.length, 'endpoint')}: show it in the lists`);
@@ -80,14 +82,14 @@ function drawHost(element, host, search) {
   set(count, 'y', Math.round(place.radius + 3 + 24 * zoom));
   write(name, host.name);
   write(count, host.isSelf ? 'this node' : host.state === 'alive' && host.packets !== 'blocked' ? counted(host.endpoints.length, 'endpoint') : host.state === 'alive' ? 'packets blocked' : host.state);
-  reconcile(seeds, host.endpoints.slice(0, MOST_SEEDS), endpoint => endpoint.key, () => svg('circle'), (dot, endpoint) => {
-    const at = seed(endpoint.seat);
+  reconcile(dots, host.endpoints.slice(0, MAX_DOTS), endpoint => endpoint.key, () => svg('circle'), (dot, endpoint) => {
+    const at = dotPosition(endpoint.index);
     const busy = Math.log10(1 + (endpoint.sent + endpoint.received) / 1000);
     dot.endpoint = endpoint;
     set(dot, 'cx', at.x.toFixed(1));
     set(dot, 'cy', at.y.toFixed(1));
     set(dot, 'r', (2.9 + Math.min(2.4, busy * 0.5)).toFixed(1));
-    set(dot, 'class', `seed c${endpoint.colour} ${endpoint.state}${isFoundIn(endpoint, search) ? '' : ' dim'}`);
+    set(dot, 'class', `dot c${endpoint.color} ${endpoint.state}${isFoundIn(endpoint, search) ? '' : ' dim'}`);
   });
 }
 

@@ -1,21 +1,21 @@
-// Makes what the page shows out of the answers to "status" and "stats". Nothing here knows the page.
+// Builds the view model from the "status" and "stats" responses. This module does not touch the DOM.
 
-const COLOURS = 8;
+const COLORS = 8;
 
 /**
- * Hosts with their endpoints, services, and what is wrong.
+ * Returns the view model: hosts, endpoints, networks, services, traffic rates and problems.
  *
- * @param status the answer to "status"
- * @param stats the answer to "stats"
- * @param before what this function returned last; null: nothing yet
- * @param now milliseconds of a clock that only goes forward
+ * @param status the "status" response
+ * @param stats the "stats" response
+ * @param before the previous result of this function, or null on the first call
+ * @param now the monotonic time, in milliseconds
  */
 export function model(status, stats, before, now) {
   const backends = backendStates(status.services);
   const traffic = workloads(stats);
   const networks = status.networks.map((network, i) => ({
     ...network,
-    colour: i % COLOURS,
+    color: i % COLORS,
     traffic: stats.networks.find(each => each.name === network.name)?.traffic ?? {sentBytes: 0, receivedBytes: 0},
   }));
   const endpoints = networks.flatMap(network => network.endpoints.map(endpoint => {
@@ -25,7 +25,7 @@ export function model(status, stats, before, now) {
       ...endpoint,
       key,
       network: network.name,
-      colour: network.colour,
+      color: network.color,
       host: endpoint.node || endpoint.where,
       isHere,
       service: backends.get(key)?.service ?? '',
@@ -42,7 +42,7 @@ export function model(status, stats, before, now) {
     services: status.services.map(service => ({
       ...service,
       key: service.network + '/' + service.name,
-      colour: networks.find(network => network.name === service.network)?.colour ?? 0,
+      color: networks.find(network => network.name === service.network)?.color ?? 0,
       healthy: service.backends.filter(backend => backend.state === 'healthy').length,
       connections: service.backends.reduce((sum, backend) => sum + backend.flows, 0),
     })),
@@ -51,7 +51,7 @@ export function model(status, stats, before, now) {
     socket: stats.socket,
   };
   result.rates = rates(result, before);
-  result.troubles = troubles(status);
+  result.problems = problems(status);
   return result;
 }
 
@@ -77,10 +77,10 @@ function hosts(status, endpoints) {
   }
   for (const endpoint of endpoints) {
     if (!all.has(endpoint.host)) { // a VTEP that does not gossip
-      all.set(endpoint.host, {name: endpoint.host, state: 'by hand', packets: 'unknown', address: '', endpoints: []});
+      all.set(endpoint.host, {name: endpoint.host, state: 'static', packets: 'unknown', address: '', endpoints: []});
     }
     const {endpoints: others} = all.get(endpoint.host);
-    endpoint.seat = others.length;
+    endpoint.index = others.length;
     others.push(endpoint);
   }
   return [...all.values()];
@@ -94,7 +94,7 @@ function totals(networks, stats) {
   };
 }
 
-/** What changed since the last answer, by the second. Counters that went back are those of a node that started anew. */
+/** Computes per-second rates since the previous response. A counter that decreased means the node restarted, and gives 0. */
 function rates(now, before) {
   const seconds = before ? (now.at - before.at) / 1000 : 0;
   const rate = (to, from) => seconds > 0 && to >= from ? (to - from) / seconds : 0;
@@ -117,14 +117,14 @@ function rates(now, before) {
   };
 }
 
-/** The node's health report, the worst first. */
-function troubles(status) {
+/** Returns the problems that the node reports, most severe first. */
+function problems(status) {
   return status.problems
     .map(problem => ({level: problem.kind === 'waiting' ? 'poor' : 'bad', what: problem.subject, why: problem.detail}))
     .sort((one, other) => (one.level === 'bad' ? 0 : 1) - (other.level === 'bad' ? 0 : 1));
 }
 
-/** Whether an item has each word of a search somewhere. */
+/** Returns whether every word of the search occurs in one of the texts. */
 export function matches(search, ...texts) {
   const words = search.toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0) {

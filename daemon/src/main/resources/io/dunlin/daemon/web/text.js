@@ -1,13 +1,13 @@
-// Figures and times as people read them.
+// Formats numbers and times for display.
 
 const UNITS = ['', 'k', 'M', 'G', 'T'];
 
-/** Three digits and a unit: 1.25 Gbit/s. */
+/** Formats a bit rate with three significant digits, such as 1.25 Gbit/s. */
 export function bits(bytesPerSecond) {
   return scaled(bytesPerSecond * 8) + 'bit/s';
 }
 
-/** The same for packets, or whatever else is counted by the second. */
+/** Formats a per-second count, such as a packet rate, with three significant digits. */
 export function perSecond(count) {
   return scaled(count).trimEnd() + '/s';
 }
@@ -22,28 +22,28 @@ function scaled(value) {
   return value.toFixed(digits) + '\u202f' + UNITS[unit];
 }
 
-export function whole(count) {
+export function integer(count) {
   return count.toLocaleString('en');
 }
 
-/** A number and its noun. */
+/** Formats a count with a singular or plural noun. */
 export function counted(count, one, several = one + 's') {
-  return whole(count) + ' ' + (count === 1 ? one : several);
+  return integer(count) + ' ' + (count === 1 ? one : several);
 }
 
 const order = new Intl.Collator('en', {numeric: true});
 
-/** Sorts texts as people do: web.2 before web.10. */
+/** Compares strings in natural order: web.2 sorts before web.10. */
 export function compare(one, other) {
   return order.compare(one, other);
 }
 
-/** DEVICE_FULL as the commands have it: device-full. */
-export function typed(name) {
+/** Converts an enum name to its command-line form: DEVICE_FULL becomes device-full. */
+export function kebabCase(name) {
   return name.toLowerCase().replaceAll('_', '-');
 }
 
-/** How long ago a time was, roughly. */
+/** Formats the approximate time elapsed since a timestamp. */
 export function ago(time, now = Date.now()) {
   const seconds = Math.max(0, Math.round((now - Date.parse(time)) / 1000));
   return seconds < 90 ? seconds + ' s ago' : seconds < 5400 ? Math.round(seconds / 60) + ' min ago' : Math.round(seconds / 3600) + ' h ago';
