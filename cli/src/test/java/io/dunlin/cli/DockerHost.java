@@ -177,6 +177,14 @@ final class DockerHost implements AutoCloseable {
         startNode(sign, "--docker", "--name", "h" + number);
     }
 
+    /** Starts an application that embeds a node, in place of {@code overlay-node run}. Returns its process once it has printed the sign. */
+    Process startEmbeddedNode(String sign, Class<?> main, String... arguments) {
+        Process started = start("node", OwnProgram.of(main, arguments));
+        node = started;
+        Await.await(this::lastWords, () -> nodeLog().contains(sign));
+        return started;
+    }
+
     private void startNode(String sign, String... arguments) throws IOException {
         Files.deleteIfExists(log("node"));
         var command = new ArrayList<>(

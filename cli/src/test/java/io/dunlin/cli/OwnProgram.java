@@ -14,6 +14,15 @@ public final class OwnProgram {
 
     /** Does the same for a user who reads the classes elsewhere. */
     static List<String> with(String classPath, String... arguments) {
+        return java(classPath, Main.class, arguments);
+    }
+
+    /** Returns the command line for another main class. */
+    static List<String> of(Class<?> main, String... arguments) {
+        return java(System.getProperty("java.class.path"), main, arguments);
+    }
+
+    private static List<String> java(String classPath, Class<?> main, String... arguments) {
         var all = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
@@ -22,7 +31,7 @@ public final class OwnProgram {
                 "-Xmx160m",
                 "-cp",
                 classPath,
-                "io.dunlin.cli.Main"));
+                main.getName()));
         all.addAll(List.of(arguments));
         return all;
     }
