@@ -5,20 +5,28 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a browser asks for this server by a name that is its own. A page from elsewhere can have the name of its own site lead to this host (DNS rebinding), and
- * would then be let read what it gets. It cannot have the browser say that it asks for an address, or for localhost.
+ * Validates the Host header to prevent DNS rebinding. A malicious site can point its own name at this host and then
+ * read the responses, but it cannot make the browser send an IP address or localhost as the host.
  */
 final class HostCheck {
     private static final String LOCALHOST = "localhost";
 
     private final String given;
 
-    /** @param given the name that the server was told to listen at, or an address, which is allowed anyway */
+    /**
+     * Creates the check.
+     *
+     * @param given the host in the server's listen address, which is allowed in addition to localhost and IP addresses
+     */
     HostCheck(String given) {
         this.given = given.toLowerCase(Locale.ROOT);
     }
 
-    /** @param host the value of HTTP's header Host: a name or an address, mostly with a port; null: there was none */
+    /**
+     * Returns whether a Host header is allowed.
+     *
+     * @param host the header value, a name or address with an optional port; null if the header is missing
+     */
     boolean allows(@Nullable String host) {
         if (host == null) {
             return false;
@@ -37,7 +45,8 @@ final class HostCheck {
     private static boolean isAddress(String name) {
         boolean isInBrackets = name.startsWith("[") && name.endsWith("]");
         if (!isInBrackets && !name.matches("\\d{1,3}(\\.\\d{1,3}){3}")) {
-            return false; // a number alone is an address to some, and so is a name to others
+            // accept only dotted quads: parsers disagree on whether forms such as a bare number are addresses or names
+            return false;
         }
         try {
             var _ = InetAddress.ofLiteral(isInBrackets ? name.substring(1, name.length() - 1) : name);

@@ -12,14 +12,17 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** What {@code run --metrics} serves: {@code /metrics}, in the format that the scraper asks for. */
+/** Serves {@code /metrics} for {@code run --metrics}, in the format that the scraper requests. */
 public final class MetricsSite implements WebServer.Site {
-    /** Where scrapers look. */
+    /** The path of the metrics endpoint. */
     public static final String PATH = "/metrics";
 
     private final ControlDesk desk;
 
-    /** Empty where the port is open to the network: scrapers use any of the host's names there, and anyone can connect directly. */
+    /**
+     * The Host header check for a loopback listener. It is empty for other listeners, where scrapers may use any of the
+     * host's names and anyone can connect directly.
+     */
     private final Optional<HostCheck> host;
 
     private MetricsSite(ControlDesk desk, Optional<HostCheck> host) {
@@ -28,10 +31,10 @@ public final class MetricsSite implements WebServer.Site {
     }
 
     /**
-     * Serves it from now on.
+     * Starts the metrics server.
      *
-     * @param desk answers once there is a node
-     * @throws io.dunlin.daemon.errors.BadInput if the host does not have the address, or the port is taken
+     * @param desk answers queries once the node has started
+     * @throws io.dunlin.daemon.errors.BadInput if the listen address is not local or the port is in use
      */
     public static WebServer serve(HostPort listen, ControlDesk desk) {
         InetAddress address = new InetSocketAddress(listen.host(), listen.port()).getAddress();
@@ -48,7 +51,7 @@ public final class MetricsSite implements WebServer.Site {
         if (name != null && host.isPresent() && !host.get().allows(name)) {
             return HttpResponse.error(
                     HttpStatus.FORBIDDEN,
-                    "on the loopback interface, request metrics by address, by localhost, or by the name given to --metrics");
+                    "invalid Host header: on the loopback interface, use an IP address, localhost, or the name given to --metrics");
         }
         if (!request.path().equals(PATH)) {
             return HttpResponse.error(HttpStatus.NOT_FOUND, "metrics are at " + PATH);

@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What {@code run --ui} serves: a page about the node, and the answers of {@code status} and {@code stats} that it is made of. It changes nothing. Browsers are told to run no script
- * but its own, to send nothing elsewhere, and to let no other page read it.
+ * Serves the read-only web UI for {@code run --ui}: a page about the node, and the {@code status} and {@code stats}
+ * responses that it displays. Security headers restrict the page to its own scripts and origin, and prevent other sites
+ * from reading it.
  */
 public final class PageSite implements WebServer.Site {
     private static final String START = "index.html";
@@ -41,7 +42,7 @@ public final class PageSite implements WebServer.Site {
             "js", "text/javascript; charset=utf-8",
             "svg", "image/svg+xml");
 
-    /** What the page asks for, by path. */
+    /** The control API queries that the page uses, by URL path. */
     private static final Map<String, Request<?>> QUERIES =
             Map.of("/v1/status", new GetStatus(), "/v1/stats", new GetStats());
 
@@ -69,7 +70,7 @@ public final class PageSite implements WebServer.Site {
         this.desk = desk;
         for (String name : FILES) {
             try (var in = PageSite.class.getResourceAsStream(name)) {
-                byte[] bytes = Objects.requireNonNull(in, () -> name + " is missing in the program")
+                byte[] bytes = Objects.requireNonNull(in, () -> name + " is missing from the class path")
                         .readAllBytes();
                 String text = new String(bytes, StandardCharsets.UTF_8);
                 String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
@@ -80,11 +81,11 @@ public final class PageSite implements WebServer.Site {
     }
 
     /**
-     * Serves it from now on.
+     * Starts the web UI server.
      *
-     * @param listen where; if it has a name, browsers may ask by that
-     * @param desk answers once there is a node
-     * @throws io.dunlin.daemon.errors.BadInput if the host does not have the address, or the port is taken
+     * @param listen the listen address; if it has a host name, browsers may use that name
+     * @param desk answers queries once the node has started
+     * @throws io.dunlin.daemon.errors.BadInput if the listen address is not local or the port is in use
      */
     public static WebServer serve(HostPort listen, ControlDesk desk) throws IOException {
         return WebServer.start(listen, new PageSite(new HostCheck(listen.host()), desk));
@@ -95,7 +96,7 @@ public final class PageSite implements WebServer.Site {
         if (!host.allows(request.headers().get("host"))) {
             return HttpResponse.error(
                     HttpStatus.FORBIDDEN,
-                    "this page is at an address, at localhost, or at the name that \"overlay-node run --ui\" was given");
+                    "invalid Host header: use an IP address, localhost, or the name given to \"overlay-node run --ui\"");
         }
         Request<?> query = QUERIES.get(request.path());
         if (query != null) {
@@ -103,6 +104,6 @@ public final class PageSite implements WebServer.Site {
                     .with(GUARD);
         }
         HttpResponse file = files.get(request.path());
-        return file == null ? HttpResponse.error(HttpStatus.NOT_FOUND, "there is no such page") : file.with(GUARD);
+        return file == null ? HttpResponse.error(HttpStatus.NOT_FOUND, "page not found") : file.with(GUARD);
     }
 }

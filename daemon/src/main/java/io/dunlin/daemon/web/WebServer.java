@@ -15,23 +15,23 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** Answers requests that only read, one for each connection. */
+/** A minimal HTTP server for GET and HEAD that handles one request per connection. */
 public final class WebServer implements AutoCloseable {
-    /** Browsers open up to six, and a few people may look at once. */
+    /** The maximum number of concurrent connections, enough for several browsers with six each. */
     static final int MOST_CONNECTIONS = 64;
 
-    /** A browser's cookies for the same host may come along. */
+    /** The maximum length of a header line, in bytes. It allows for cookies that a browser holds for the same host. */
     private static final int LONGEST_LINE = 16 << 10;
 
-    /** For the whole exchange. */
+    /** The timeout for a complete request and response. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** What there is to be read. */
+    /** The content that the server provides. */
     interface Site {
         /**
-         * Answers a request that changes nothing.
+         * Returns the response to a read-only request.
          *
-         * @throws BadInput there is nothing to be told now; the message says why
+         * @throws BadInput if the content is temporarily unavailable; the message says why
          */
         HttpResponse answer(HttpRequest request) throws IOException;
     }
@@ -43,10 +43,10 @@ public final class WebServer implements AutoCloseable {
     }
 
     /**
-     * Listens from now on.
+     * Starts the server.
      *
-     * @param listen port 0: any that is free
-     * @throws BadInput if the host does not have the address, or the port is taken
+     * @param listen the listen address; port 0 selects a free port
+     * @throws BadInput if the listen address is not local or the port is in use
      */
     static WebServer start(HostPort listen, Site site) {
         return start(listen, site, PATIENCE);
@@ -68,7 +68,7 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    /** Where it listens. */
+    /** Returns the bound address. */
     public InetSocketAddress address() throws IOException {
         return (InetSocketAddress) server.address();
     }
@@ -93,7 +93,7 @@ public final class WebServer implements AutoCloseable {
 
     private static HttpResponse answer(HttpRequest request, Site site) throws IOException {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
-            return HttpResponse.error(HttpStatus.METHOD_NOT_ALLOWED, "there is only something to read")
+            return HttpResponse.error(HttpStatus.METHOD_NOT_ALLOWED, "only GET and HEAD are supported")
                     .with(Map.of("Allow", "GET, HEAD"));
         }
         try {
@@ -103,7 +103,7 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    /** Stops listening, and lets go of whoever is connected. */
+    /** Stops listening and closes all connections. */
     @Override
     public void close() throws IOException {
         server.close();

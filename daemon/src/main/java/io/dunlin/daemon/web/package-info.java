@@ -1,4 +1,7 @@
-/** What the program shows to browsers and scrapers over HTTP: metrics, and the page about the node. Both are read from the answers that commands get. */
+/**
+ * The HTTP endpoints for browsers and scrapers: the web UI and metrics. Both get their data from the same control API
+ * queries as the commands.
+ */
 @NullMarked
 package io.dunlin.daemon.web;
 

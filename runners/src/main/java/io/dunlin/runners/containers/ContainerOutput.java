@@ -6,16 +6,19 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Optional;
 
-/** Reads a bounded part of a container's log, however large the log is. Where output is left out, the text says so. */
+/** Reads a bounded part of a container's log, however large the log is. A note in the text marks omitted output. */
 final class ContainerOutput {
     static final String OMITTED = "(earlier output omitted: size limit reached)\n";
 
-    /** The engine can limit only the number of entries, so a few are requested first, and more if those leave space. */
+    /**
+     * The number of entries in the first request. The engine can limit only entries, not bytes, so more are requested
+     * if these do not fill the limit.
+     */
     private static final int FIRST_TAIL = 256;
 
     private static final int TAIL_GROWTH = 8;
 
-    /** Leaves space for the two notes and some output. */
+    /** The minimum size limit, which leaves space for the omission and truncation notes and some output. */
     private static final int MIN_SIZE = 128;
 
     /** A container's log in the engine. */
@@ -28,7 +31,11 @@ final class ContainerOutput {
     private final Log log;
     private final int maxSize;
 
-    /** @param maxSize the limit for the text, as {@link LogLines#size} measures it */
+    /**
+     * Creates a reader.
+     *
+     * @param maxSize the maximum size of the text, as measured by {@link LogLines#size}
+     */
     ContainerOutput(Log log, int maxSize) {
         this.log = log;
         this.maxSize = Math.max(MIN_SIZE, maxSize);
@@ -55,7 +62,7 @@ final class ContainerOutput {
 
     /** Returns as many of the last {@code count} lines as fit. */
     TaskOutput last(int count) throws IOException {
-        // One entry more than the lines that are wanted shows whether the first of them is complete.
+        // Request one extra entry to find out whether the first line is complete.
         int entries = Math.min(FIRST_TAIL, count + 1);
         while (true) {
             Tail tail = tail(entries, count);
@@ -66,7 +73,11 @@ final class ContainerOutput {
         }
     }
 
-    /** @param isComplete whether earlier entries would change neither the text nor the position */
+    /**
+     * The result of one tail request.
+     *
+     * @param isComplete whether earlier entries would change neither the text nor the position
+     */
     private record Tail(TaskOutput output, boolean isComplete) {}
 
     private Tail tail(int entries, int count) throws IOException {

@@ -32,14 +32,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs tasks as containers of the host's Docker or Podman. They outlive the node, and are found again. */
+/**
+ * Runs tasks as containers on the host's Docker or Podman. Containers keep running if the node stops, and the restarted
+ * node adopts them.
+ */
 public final class ContainerTasks implements TaskRunner, NodeExtension {
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final int EXIT_OF_KILLED = 137;
 
     private final List<Path> sockets;
     private final Path directory;
-    private @Nullable HostEngine found; // under this
+    private @Nullable HostEngine found; // guarded by this
 
     /** Creates a runner for the engine whose socket is, or will be, {@code docker.sock} or {@code podman/podman.sock} in the directory. */
     public ContainerTasks(Path directory) {
@@ -55,7 +58,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         this.directory = directory;
     }
 
-    /** Creates a runner for the engine at the socket, whose file name tells Docker from Podman. */
+    /** Creates a runner for the engine at the given socket. The file name determines whether it is Docker or Podman. */
     public static ContainerTasks ofSocket(Path socket) {
         Path absolute = socket.toAbsolutePath();
         if (!absolute.endsWith(HostEngine.DOCKER) && !absolute.endsWith(HostEngine.PODMAN)) {
@@ -122,7 +125,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
             return new Running(host, task, engine.start(task, host.wiring()));
         } catch (ClosedByInterruptException | InterruptedIOException e) {
             var _ = Thread.interrupted();
-            var interrupted = new InterruptedException("the task is not wanted any more");
+            var interrupted = new InterruptedException("the task was canceled");
             interrupted.initCause(e);
             throw interrupted;
         }
@@ -174,7 +177,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
             Thread.ofVirtual().name("dunlin-container").start(this::await);
         }
 
-        /** Waits for its end, also while the daemon starts anew. */
+        /** Waits for the container to exit, retrying across restarts of the engine. */
         private void await() {
             while (!ended.isDone()) {
                 try {
@@ -198,10 +201,10 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         private void completeIfGone() {
             try {
                 if (engine.find(container.task()).isEmpty()) {
-                    ended.complete(EXIT_OF_KILLED); // somebody has removed it
+                    ended.complete(EXIT_OF_KILLED); // the container was removed externally
                 }
             } catch (IOException e) {
-                // the daemon is still away, and the container may run on
+                // the engine is still unavailable, and the container may still be running
             }
         }
 

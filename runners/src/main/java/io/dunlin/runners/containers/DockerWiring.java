@@ -5,7 +5,10 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.swarm.TaskOrder;
 import java.io.IOException;
 
-/** Docker attaches and detaches its containers itself, by the node's network driver. */
+/**
+ * Connects Docker containers to overlay networks. Docker attaches and detaches them itself, through the node's network
+ * driver.
+ */
 record DockerWiring(TaskEngine engine) implements Wiring {
     @Override
     public synchronized void describe(TaskOrder task, ObjectNode hostConfig) throws IOException {

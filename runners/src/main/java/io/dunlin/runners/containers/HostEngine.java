@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The container engine that a host has. */
+/** The host's container engine: its API client, and the means of attaching its containers. */
 record HostEngine(TaskEngine api, Wiring wiring) {
     static final String DOCKER = "docker.sock";
     static final String PODMAN = "podman.sock";
@@ -22,10 +22,10 @@ record HostEngine(TaskEngine api, Wiring wiring) {
         Path socket = sockets.stream()
                 .filter(Files::exists)
                 .findFirst()
-                .orElseThrow(() -> new IOException((sockets.size() == 1 ? "there is no " : "there is neither ")
-                        + sockets.stream().map(Path::toString).collect(Collectors.joining(" nor "))
-                        + ": start Docker, or \"systemctl enable --now podman.socket\""))
-                .toRealPath(); // the package podman-docker links the one to the other
+                .orElseThrow(() -> new IOException("no container engine socket at "
+                        + sockets.stream().map(Path::toString).collect(Collectors.joining(" or "))
+                        + ": start Docker, or run \"systemctl enable --now podman.socket\""))
+                .toRealPath(); // the podman-docker package makes docker.sock a link to Podman's socket
         var api = new TaskEngine(new EngineClient(socket));
         return new HostEngine(
                 api,

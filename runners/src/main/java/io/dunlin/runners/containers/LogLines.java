@@ -23,7 +23,7 @@ final class LogLines {
     private static final int LENGTH_OFFSET = 4;
     private static final int ENGINE_ERROR = 3;
 
-    /** Far above the 16 KiB at which Docker splits lines. */
+    /** The maximum frame size, far above the 16 KiB at which Docker splits lines. */
     private static final int MAX_FRAME = 1 << 20;
 
     private final InputStream frames;
@@ -33,7 +33,9 @@ final class LogLines {
     private int entries;
 
     /**
-     * @param start entries before this position are skipped
+     * Creates a reader.
+     *
+     * @param start the position before which entries are skipped
      * @param maxSize the {@link #size} at which a line is truncated
      */
     LogLines(InputStream frames, LogPosition start, int maxSize) {
@@ -42,7 +44,7 @@ final class LogLines {
         this.maxSize = maxSize;
     }
 
-    /** Returns an upper bound of the bytes that a text takes in JSON, which is how it travels. */
+    /** Returns an upper bound for the size of a string in bytes when it is sent as JSON. */
     static int size(String text) {
         return text.chars().map(LogLines::size).sum();
     }
@@ -57,7 +59,10 @@ final class LogLines {
         return character < 0x80 ? 1 : 3;
     }
 
-    /** Returns the next line with its line break, which the last one may lack; empty at the end of the log. */
+    /**
+     * Returns the next line, or empty at the end of the log. Every line except possibly the last includes its line
+     * break.
+     */
     Optional<String> next() throws IOException {
         var line = new StringBuilder();
         int free = maxSize - size(TRUNCATED);

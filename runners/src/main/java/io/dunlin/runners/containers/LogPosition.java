@@ -8,26 +8,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A place in a container's log. A time alone cannot name one: the pieces of a long line share a timestamp, and Podman before 5.8 reports
- * whole seconds.
+ * A position in a container's log. A timestamp is not sufficient, because the parts of a long line share one, and
+ * Podman before 5.8 reports whole seconds.
  *
- * @param time the latest timestamp before this place
- * @param entries how many entries with that timestamp precede this place
+ * @param time the latest timestamp before this position
+ * @param entries the number of entries with that timestamp before this position
  */
 record LogPosition(Instant time, int entries) {
     static final LogPosition START = new LogPosition(Instant.EPOCH, 0);
 
-    /** Earlier releases wrote no count. */
+    /** The string form of a position. The entry count is optional because earlier releases omit it. */
     private static final Pattern FORMAT = Pattern.compile("(\\d{1,12})\\.(\\d{9})(?:\\+(\\d{1,9}))?");
 
-    /** Engines differ in whether {@code since} is inclusive, and in how they round it. */
+    /**
+     * The margin subtracted from {@code since}, because engines differ in whether it is inclusive and in how they round
+     * it.
+     */
     private static final Duration OVERLAP = Duration.ofMillis(1);
 
     static LogPosition parse(String text) throws IOException {
         Matcher parts = FORMAT.matcher(text);
         if (!parts.matches()) {
             throw new IOException(
-                    "invalid position \"" + text + "\": expected one that an earlier reply gave for this task");
+                    "invalid position \"" + text + "\": expected a position from an earlier reply for this task");
         }
         return new LogPosition(
                 Instant.ofEpochSecond(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2))),

@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Podman knows no network drivers. Its containers get an empty network namespace, and the node puts a device there before their program starts. That works with either of Podman's network
- * backends, and needs no set-up.
+ * Connects Podman containers to overlay networks. Podman does not support Docker's network drivers, so each container
+ * gets an empty network namespace, and the node adds a device to it before the program starts. This works with both
+ * Podman network backends and needs no setup.
  *
- * @param directory for the containers' resolv.conf, one for each network
+ * @param directory the directory for the containers' resolv.conf files, one per network
  */
 record PodmanWiring(TaskEngine engine, Path directory) implements Wiring {
     @Override
@@ -28,7 +29,7 @@ record PodmanWiring(TaskEngine engine, Path directory) implements Wiring {
                 .map(subnet -> "nameserver " + subnet.address(1))
                 .toList();
         Path file = Files.createDirectories(directory).resolve(network.name() + ".resolv.conf");
-        // Containers that run have this very file mounted, and must not find it empty.
+        // Rewrite the file only if it changed: running containers have it mounted and must not see it empty.
         if (Files.notExists(file) || !Files.readAllLines(file).equals(servers)) {
             Files.setPosixFilePermissions(Files.write(file, servers), PosixFilePermissions.fromString("rw-r--r--"));
         }

@@ -18,14 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What tasks need of Docker's daemon or Podman's service (Docker Engine API). Any thread; blocks. */
+/** The Docker Engine API calls that tasks need, for Docker or Podman. Thread-safe; all calls block. */
 record TaskEngine(EngineClient client) {
-    /** Says whose task a container is. */
+    /** The container label that holds the task ID. */
     static final String LABEL = "dunlin.task";
 
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    /** An image may be large, and a registry slow. */
+    /** The timeout for pulling an image, which allows for large images and slow registries. */
     private static final Duration PULL = Duration.ofMinutes(30);
 
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
@@ -33,9 +33,9 @@ record TaskEngine(EngineClient client) {
     private static final String NETWORK = "dunlin-";
 
     /**
-     * A container of a task.
+     * A task's container.
      *
-     * @param pid of its first process; 0: it does not run
+     * @param pid the PID of the container's main process, or 0 if it is not running
      */
     record Container(String id, String task, long pid) {}
 
@@ -47,7 +47,7 @@ record TaskEngine(EngineClient client) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    /** Lists the containers of all tasks, also those that have ended. */
+    /** Lists the containers of all tasks, including those that have exited. */
     List<Container> all() throws IOException {
         return labelled(LABEL);
     }
@@ -58,7 +58,7 @@ record TaskEngine(EngineClient client) {
         var all = new ArrayList<Container>();
         for (JsonNode each : client.get("/containers/json?all=1&filters=" + encoded(filters.toString()), SOON)) {
             String id = each.path("Id").asText();
-            // One that Podman has initialized has a process, which waits for the start.
+            // A container that Podman has initialized already has a process, but has not started yet.
             boolean hasStarted = !List.of("created", "initialized")
                     .contains(each.path("State").asText());
             all.add(new Container(id, each.path("Labels").path(LABEL).asText(), hasStarted ? pid(id) : 0));
@@ -66,7 +66,7 @@ record TaskEngine(EngineClient client) {
         return all;
     }
 
-    /** Returns the number of a container's first process; 0: it does not run, or has just been removed. */
+    /** Returns the PID of a container's main process, or 0 if the container is not running or has been removed. */
     private long pid(String container) throws IOException {
         try {
             return client.get("/containers/" + container + "/json", SOON)
@@ -82,9 +82,9 @@ record TaskEngine(EngineClient client) {
     }
 
     /**
-     * Has the image here, from its registry if need be.
+     * Makes an image available locally, pulling it if necessary.
      *
-     * @param isFresh whether the registry may have a newer one. Without an answer the one that is here does
+     * @param isFresh whether to check the registry for a newer image; if that fails, the local image is used
      */
     void pull(String image, boolean isFresh) throws IOException {
         boolean hasTag = image.contains("@") || image.lastIndexOf(':') > image.lastIndexOf('/');
@@ -94,7 +94,7 @@ record TaskEngine(EngineClient client) {
                 client.pull(fetch, PULL);
                 return;
             } catch (IOException e) {
-                // the next lines say so if there is none at all
+                // fall back to the local image; the code below fails if there is none
             }
         }
         try {
@@ -107,7 +107,10 @@ record TaskEngine(EngineClient client) {
         }
     }
 
-    /** Returns the id of Docker's network that is an overlay network on this host. It is made if there is none: one caller at a time, as Docker would make two of the same name. */
+    /**
+     * Returns the ID of the Docker network for an overlay network, creating it if necessary. Calls must be serialized,
+     * because Docker would otherwise create two networks with the same name.
+     */
     String network(String overlay) throws IOException {
         ObjectNode filters = object();
         filters.putArray("driver").add("dunlin");
@@ -123,7 +126,7 @@ record TaskEngine(EngineClient client) {
         return client.post("/networks/create", network, SOON).path("Id").asText();
     }
 
-    /** Makes the container of a task, and starts it. */
+    /** Creates and starts a task's container. */
     Container start(TaskOrder task, Wiring wiring) throws IOException {
         String id = client.post("/containers/create?name=" + encoded(task.name()), describe(task, wiring), SOON)
                 .path("Id")
@@ -139,7 +142,10 @@ record TaskEngine(EngineClient client) {
         }
     }
 
-    /** Has Podman make a container's namespaces without starting its program (podman-init(1)), unless it has them. Returns the process that is in there. */
+    /**
+     * Creates a Podman container's namespaces, if necessary, without starting its program (podman-init(1)). Returns the
+     * PID of the process in them.
+     */
     long initialize(String container) throws IOException {
         if (pid(container) == 0) {
             var _ = client.post("/v4.0.0/libpod/containers/" + container + "/init", null, SOON);
@@ -147,7 +153,7 @@ record TaskEngine(EngineClient client) {
         return pid(container);
     }
 
-    /** Lets a container read a file of the host. Unlike {@code Binds}, this fails where the engine does not see the file. */
+    /** Adds a read-only bind mount of a host file. Unlike {@code Binds}, it fails if the engine cannot see the file. */
     static void show(ObjectNode hostConfig, Path file, String inside) {
         hostConfig
                 .withArrayProperty("Mounts")
@@ -185,17 +191,17 @@ record TaskEngine(EngineClient client) {
         return container;
     }
 
-    /** Waits until a container has ended, and returns its exit code. */
+    /** Waits for a container to exit and returns its exit code. */
     int await(String container) throws IOException {
         JsonNode status = client.post("/containers/" + container + "/wait", null, FOR_EVER)
                 .path("StatusCode");
         if (!status.isInt()) {
-            throw new IOException("the daemon has ended, and the container may run on");
+            throw new IOException("the container engine stopped; the container may still be running");
         }
         return status.asInt();
     }
 
-    /** Ends a container, if it runs. What it printed stays until it is removed. */
+    /** Stops a container if it is running. Its log remains until the container is removed. */
     void end(String container, Duration grace) throws IOException {
         try {
             var _ = client.post("/containers/" + container + "/stop?t=" + grace.toSeconds(), null, grace.plus(SOON));
@@ -210,18 +216,18 @@ record TaskEngine(EngineClient client) {
         try {
             client.delete("/containers/" + container + "?force=1&v=1", SOON);
         } catch (EngineException e) {
-            if (!e.isUnknown() && !e.isConflict()) { // it is being removed already
+            if (!e.isUnknown() && !e.isConflict()) { // a conflict means that removal is already in progress
                 throw e;
             }
         }
     }
 
     /**
-     * Returns what a container has printed.
+     * Returns part of a container's output.
      *
-     * @param position a {@link LogPosition} from an earlier call; empty: the last lines
-     * @param lines how many, if there is no position
-     * @param mostBytes of the text
+     * @param position a {@link LogPosition} from an earlier call, or empty to read the last lines
+     * @param lines the number of lines to return if no position is given
+     * @param mostBytes the maximum size of the text, in bytes
      */
     TaskOutput output(String container, String position, int lines, int mostBytes) throws IOException {
         String log = "/containers/" + container + "/logs?stdout=1&stderr=1&timestamps=1&";

@@ -5,14 +5,14 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.swarm.TaskOrder;
 import java.io.IOException;
 
-/** The way in which an engine's containers come into an overlay network. */
+/** Connects the containers of one engine to overlay networks. */
 sealed interface Wiring permits DockerWiring, PodmanWiring {
-    /** Adds the network's part to the {@code HostConfig} of a container that is about to be made. */
+    /** Adds the network settings to the {@code HostConfig} of a container that is about to be created. */
     void describe(TaskOrder task, ObjectNode hostConfig) throws IOException;
 
-    /** Attaches a container that is made, whether it runs or not. Does nothing if it is attached. */
+    /** Attaches a created container, running or not. Does nothing if it is already attached. */
     void attach(String container, String endpoint, OverlayNetwork network) throws IOException;
 
-    /** Gives back what a container had in its network, after its end. */
+    /** Releases the endpoint of a container that has exited. */
     void detach(String endpoint, OverlayNetwork network) throws IOException;
 }

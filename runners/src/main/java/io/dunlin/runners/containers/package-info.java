@@ -1,4 +1,4 @@
-/** Tasks of a swarm's services that are containers of the host's engine. */
+/** Runs swarm tasks as containers on the host's Docker or Podman engine. */
 @NullMarked
 package io.dunlin.runners.containers;
 

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A program that has ended by itself while no node was there.
+ * A program that exited while the node was not running.
  *
- * @param after removes what is left on the host
+ * @param after removes the task's leftovers from the host
  */
 record EndedProgram(int code, ProgramTask.Cleaning after) implements RunningTask {
     @Override

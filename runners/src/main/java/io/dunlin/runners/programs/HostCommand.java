@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Runs the host's tools, such as {@code ip} (iproute2), as root. They are found in the system's directories only, and
- * run in {@code /} with a fixed environment, so nothing of a task decides what they execute or load.
+ * Runs host tools such as {@code ip} (iproute2) as root. Tools are looked up only in system directories and run in
+ * {@code /} with a fixed environment, so a task cannot influence what they execute or load.
  */
 final class HostCommand {
     static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     private HostCommand() {}
 
-    /** Returns the absolute path of a tool; empty if it is not installed. */
+    /** Returns the absolute path of a tool, or empty if it is not installed. */
     static Optional<Path> find(String tool) {
         return Stream.of(PATH.split(":"))
                 .map(directory -> Path.of(directory).resolve(tool))
@@ -28,10 +28,10 @@ final class HostCommand {
                 .findFirst();
     }
 
-    /** Returns the absolute path of a tool, or fails with its name. */
+    /** Returns the absolute path of a tool, or throws if it is not installed. */
     static String require(String tool) throws IOException {
         return find(tool)
-                .orElseThrow(() -> new IOException("the program \"" + tool + "\" is in none of " + PATH))
+                .orElseThrow(() -> new IOException("the program \"" + tool + "\" was not found in " + PATH))
                 .toString();
     }
 
@@ -46,9 +46,9 @@ final class HostCommand {
     }
 
     /**
-     * Runs a command to its end, and returns what it says.
+     * Runs a command to completion and returns its output.
      *
-     * @throws IOException if it is missing or fails, with what it said
+     * @throws IOException if the tool is missing or fails; the message includes its output
      */
     static String run(String... command) throws IOException {
         Process process = builder(List.of(command)).redirectErrorStream(true).start();

@@ -4,19 +4,19 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A user of this host, as it knows users (getent(1), passwd(5)).
+ * A user account on this host (getent(1), passwd(5)).
  *
- * @param id its number
- * @param group the number of its own group
- * @param isKnown whether the host has more groups for it
+ * @param id the numeric user ID
+ * @param group the numeric ID of the primary group
+ * @param isKnown whether to load the user's supplementary groups from the host's group database
  */
 record HostUser(String id, String group, String home, boolean isKnown) {
     private static final int FIELDS = 7;
 
     /**
-     * Finds a user.
+     * Looks up a user.
      *
-     * @param text {@code USER[:GROUP]}, by names or numbers
+     * @param text {@code USER[:GROUP]}, as names or numeric IDs
      * @throws IOException if there is no such user or group
      */
     static HostUser find(String text) throws IOException {
@@ -45,7 +45,7 @@ record HostUser(String id, String group, String home, boolean isKnown) {
         return new HostUser(name, name, "/", false);
     }
 
-    /** Returns what stands before a command that this user is to run (setpriv(1)). */
+    /** Returns the setpriv(1) prefix that runs a command as this user. */
     List<String> prefix() throws IOException {
         return List.of(
                 HostCommand.require("setpriv"),

@@ -8,14 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Bounds what a task uses, by a control group of its own (Linux, cgroup-v2.rst; where a host still has version 1, cgroup-v1/).
+ * Limits a task's CPU and memory usage with its own cgroup. Supports cgroup v2 (Linux, cgroup-v2.rst) and v1
+ * (cgroup-v1/).
  *
- * @param root where the host's control groups are: {@code /sys/fs/cgroup}
+ * @param root the host's cgroup mount point, normally {@code /sys/fs/cgroup}
  */
 record Limits(Path root) {
     private static final String GROUP = "dunlin";
 
-    /** In which a task may use its share of the processors, in microseconds. */
+    /** The period to which the CPU quota applies, in microseconds. */
     private static final long PERIOD = 100_000;
 
     private boolean isVersion2() {
@@ -23,10 +24,11 @@ record Limits(Path root) {
     }
 
     /**
-     * Makes the groups of a task.
+     * Creates the cgroups of a task.
      *
-     * @return files that a process writes its number to, to be in them; none: the task has no limits
-     * @throws IOException if this host bounds nothing
+     * @return the {@code cgroup.procs} files that a process writes its PID to in order to join; empty if the task has
+     *     no limits
+     * @throws IOException if the limits cannot be set on this host
      */
     List<Path> make(String task, TaskSpec spec) throws IOException {
         var entrances = new ArrayList<Path>();
@@ -69,25 +71,25 @@ record Limits(Path root) {
             return entrances;
         } catch (IOException e) {
             throw new IOException(
-                    "this host lets the node bound no processors and memory: " + e.getMessage()
-                            + ". Leave out --limit-cpu and --limit-memory, or keep the service from this node",
+                    "cannot set CPU and memory limits on this host: " + e.getMessage()
+                            + ". Omit --limit-cpu and --limit-memory, or exclude this node from the service",
                     e);
         }
     }
 
     private static long quota(double cpus) {
-        return Math.max(1000, Math.round(cpus * PERIOD)); // the least that Linux takes
+        return Math.max(1000, Math.round(cpus * PERIOD)); // the minimum that Linux accepts
     }
 
     private Path groupOf(String controller, String task) {
         return root.resolve(controller).resolve(GROUP).resolve(task);
     }
 
-    /** Removes the groups of a task that has no processes any more, and those of the node with the last one. */
+    /** Removes the cgroups of a task whose processes have exited, and the parent cgroup once it is empty. */
     void remove(String task) throws IOException {
         for (Path parent : List.of(root, root.resolve("cpu"), root.resolve("memory"))) {
             if (Files.deleteIfExists(
-                    parent.resolve(GROUP).resolve(task))) { // its files are the kernel's, and no obstacle
+                    parent.resolve(GROUP).resolve(task))) { // a cgroup's control files do not prevent its removal
                 removeIfEmpty(parent.resolve(GROUP));
             }
         }
@@ -97,7 +99,7 @@ record Limits(Path root) {
         try {
             Files.deleteIfExists(parent);
         } catch (IOException e) {
-            // other tasks are in it
+            // other tasks still use the parent cgroup
         }
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The TCP sockets in the network namespace of a process, as Linux shows them (proc(5), {@code net/tcp}). */
+/** Inspects the TCP sockets in the network namespace of a process (proc(5), {@code net/tcp}). */
 public final class NamespaceSockets {
     private static final Path PROC = Path.of("/proc");
     private static final List<String> SOCKETS = List.of("tcp", "tcp6");
@@ -21,17 +21,17 @@ public final class NamespaceSockets {
     /**
      * A TCP socket.
      *
-     * @param port its own
-     * @param state in the kernel's numbers
+     * @param port the local port
+     * @param state the kernel's TCP state, in hexadecimal
      */
     private record Socket(String peer, int port, String state) {}
 
-    /** Whether somebody listens on a TCP port. */
+    /** Returns whether a socket in the process's namespace listens on the given TCP port. */
     public static boolean listens(long pid, int port) {
         return sockets(pid).stream().anyMatch(socket -> socket.state().equals(LISTEN) && socket.port() == port);
     }
 
-    /** Whether another host has an open TCP connection to a port that the namespace listens on. */
+    /** Returns whether a remote peer has an established TCP connection to a listening port in the namespace. */
     public static boolean isCalled(long pid) {
         List<Socket> all = sockets(pid);
         Set<Integer> offered = all.stream()
@@ -44,20 +44,26 @@ public final class NamespaceSockets {
                         && !isLoopback(socket.peer()));
     }
 
-    /** 127.0.0.0/8 and ::1, as the kernel prints them: each four bytes in the order of the machine, which is little-endian. */
+    /**
+     * Returns whether an address is in 127.0.0.0/8 or is ::1. The kernel prints each 32-bit word in host byte order,
+     * assumed to be little-endian.
+     */
     private static boolean isLoopback(String address) {
         return address.endsWith("7F") && address.length() == 8
                 || address.equals("00000000000000000000000001000000")
                 || address.startsWith("0000000000000000FFFF0000") && address.endsWith("7F");
     }
 
-    /** A program that is just being started is still in the node's own namespace: what listens there says nothing of it. */
+    /**
+     * Returns whether the process has left the node's network namespace. Until then, the sockets it sees are the
+     * node's.
+     */
     private static boolean isStarted(long pid) {
         try {
             return !Files.readSymbolicLink(PROC.resolve(Long.toString(pid)).resolve(NAMESPACE))
                     .equals(Files.readSymbolicLink(PROC.resolve("self").resolve(NAMESPACE)));
         } catch (IOException e) {
-            return false; // it has ended
+            return false; // the process has exited
         }
     }
 
@@ -80,7 +86,7 @@ public final class NamespaceSockets {
         try {
             return Files.readAllLines(file);
         } catch (IOException e) {
-            return List.of(); // the process has ended, or the host has no IPv6
+            return List.of(); // the process has exited, or the host has no IPv6
         }
     }
 }

@@ -10,22 +10,24 @@ import java.util.stream.Stream;
  * The disk space for the output of a node's programs, in bytes. All tasks get equal shares.
  *
  * @param total the space for all tasks together
- * @param minShare the space that each task gets even if that exceeds the total
- * @param maxShare the most that one task gets
+ * @param minShare the minimum space per task, even if the sum exceeds the total
+ * @param maxShare the maximum space per task
  */
 record OutputBudget(long total, long minShare, long maxShare) {
     static final OutputBudget DEFAULT = new OutputBudget(256 << 20, 64 << 10, 8 << 20);
 
-    /** Returns the space of each of that many tasks. The {@link OutputLogger} calculates the same. */
+    /**
+     * Returns each task's share, in bytes, for the given number of tasks. {@link OutputLogger} uses the same formula.
+     */
     long share(int tasks) {
         return Math.clamp(total / Math.max(1, tasks), minShare, maxShare);
     }
 
     /**
-     * Trims every task's output to its share. A new task makes the shares smaller, and the logger of a task that has
-     * stopped printing would not notice.
+     * Trims every task's output to its share. A new task reduces the shares, and the logger of a task that has stopped
+     * printing would not notice.
      *
-     * @param tasks the directory that has a directory for each task
+     * @param tasks the directory that contains one subdirectory per task
      */
     void enforce(Path tasks) throws IOException {
         List<Path> all;

@@ -15,14 +15,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The end of what a program has printed, in the segments that the {@link OutputLogger} writes. The first segment is
- * {@code path}; each later one has its offset in the whole output as a suffix. The logger may delete a segment at any time.
+ * The most recent output of a program, stored in the segments that {@link OutputLogger} writes. The first segment is
+ * {@code path}; each later one has its offset in the whole output as a suffix. The logger may delete a segment at any
+ * time.
  */
 record OutputFile(Path path) {
-    /** The most that is read at once. */
+    /** The maximum number of bytes per read. */
     private static final int CHUNK = 256 << 10;
 
-    /** Returns the segments by their offsets. */
+    /** Returns the segments, keyed by offset. */
     NavigableMap<Long, Path> segments() throws IOException {
         var segments = new TreeMap<Long, Path>();
         String base = path.getFileName().toString();
@@ -47,7 +48,10 @@ record OutputFile(Path path) {
         }
     }
 
-    /** Drops the oldest output if there is more than {@code limit} bytes. What is printed in that moment may be lost. */
+    /**
+     * Drops the oldest output if the total exceeds {@code limit} bytes. Output that is written concurrently may be
+     * lost.
+     */
     void trim(long limit) throws IOException {
         long total = 0;
         boolean isNewest = true;
@@ -69,7 +73,7 @@ record OutputFile(Path path) {
             file.truncate(0);
             file.write(end.flip(), 0);
         } catch (NoSuchFileException e) {
-            // It was deleted meanwhile, which has the same effect.
+            // The segment was deleted concurrently, which also frees the space.
         }
     }
 
@@ -81,11 +85,11 @@ record OutputFile(Path path) {
     }
 
     /**
-     * Reads some of it.
+     * Reads part of the output.
      *
-     * @param position of {@link TaskOutput}; empty: the last lines
-     * @param lines how many, if there is no position
-     * @param mostBytes of the text. As JSON, the text takes at most twice as much
+     * @param position the position from an earlier {@link TaskOutput}, or empty to read the last lines
+     * @param lines the number of lines to return if no position is given
+     * @param mostBytes the maximum size of the text, in bytes; its JSON encoding is at most twice as large
      */
     TaskOutput read(String position, int lines, int mostBytes) throws IOException {
         int most = Math.clamp(mostBytes, 1, CHUNK);
@@ -95,12 +99,13 @@ record OutputFile(Path path) {
         }
         long end = segments.lastKey() + size(segments.lastEntry().getValue());
         long wanted = position.isEmpty() ? end - most : Long.parseLong(position);
-        long from = Math.max(segments.firstKey(), wanted > end ? 0 : wanted); // beyond the end if it was trimmed since
+        // the position is past the end if the file has been trimmed
+        long from = Math.max(segments.firstKey(), wanted > end ? 0 : wanted);
         var bytes = ByteBuffer.allocate(Math.clamp(end - from, 0, most));
         for (Map.Entry<Long, Path> segment :
                 segments.tailMap(segments.floorKey(from), true).entrySet()) {
             if (bytes.position() == 0) {
-                from = Math.max(from, segment.getKey()); // skips what is missing of the segment before
+                from = Math.max(from, segment.getKey()); // skip any gap before this segment
             }
             long offset = from + bytes.position() - segment.getKey();
             if (offset >= 0 && !append(segment.getValue(), offset, bytes)) {
@@ -111,12 +116,12 @@ record OutputFile(Path path) {
         return position.isEmpty() ? tail(bytes, from, lines, most) : next(bytes, from, most);
     }
 
-    /** Returns whether the buffer has space left. */
+    /** Appends a segment's bytes from {@code offset} to the buffer, and returns whether the buffer has space left. */
     private static boolean append(Path segment, long offset, ByteBuffer bytes) throws IOException {
         try (var file = FileChannel.open(segment, StandardOpenOption.READ)) {
             fill(bytes, file, offset);
         } catch (NoSuchFileException e) {
-            // The logger has rotated it away. The reader continues with the next segment.
+            // The logger has deleted this segment during rotation; continue with the next one.
         }
         return bytes.hasRemaining();
     }
@@ -140,7 +145,10 @@ record OutputFile(Path path) {
         return new TaskOutput(StandardCharsets.UTF_8.decode(bytes).toString(), Long.toString(from + bytes.limit()));
     }
 
-    /** The most that a byte takes in JSON. Without this weight, binary output would exceed the limits of RPC frames. */
+    /**
+     * Returns the maximum encoded size of a byte in JSON. Without this weighting, binary output would exceed the RPC
+     * frame limit.
+     */
     private static int jsonSize(byte value) {
         return switch (value) {
             case '\n', '\r', '\t', '"', '\\' -> 2;
@@ -148,7 +156,10 @@ record OutputFile(Path path) {
         };
     }
 
-    /** Leaves out a line that is still being written, but for one that is longer than what is read at once. */
+    /**
+     * Returns the length of the complete lines in the buffer. A partial line is included only if it fills an entire
+     * read.
+     */
     private static int wholeLines(ByteBuffer bytes, int most) {
         int end = bytes.limit();
         while (end > 0 && bytes.get(end - 1) != '\n') {

@@ -6,15 +6,17 @@ import java.util.List;
 import java.util.NavigableMap;
 
 /**
- * The process that copies a task's output from a pipe to its {@link OutputFile}. Like the task, it outlives the node, so
- * the output stays bounded while the node is down. It exits when the last writer has closed the pipe.
+ * The process that copies a task's output from a pipe to its {@link OutputFile}. Like the task, it outlives the node,
+ * so the output stays bounded while the node is down. It exits when the last writer has closed the pipe.
  *
- * <p>It copies in rounds of at most an eighth of the task's {@linkplain OutputBudget#share share}. Once a segment has
- * three eighths, it starts the next and deletes the one before, so two segments never exceed the share. If it cannot
- * write, it discards output, and the program is neither blocked nor killed.
+ * <p>Each iteration copies at most an eighth of the task's {@linkplain OutputBudget#share share}. When a segment
+ * reaches three eighths of the share, the logger starts a new one and deletes the previous one, so the two segments
+ * never exceed the share. If a write fails, output is discarded, so the program is neither blocked nor killed.
  */
 final class OutputLogger {
-    /** {@code dd} writes each read at once, whereas {@code head -c} would hold lines back in its buffer. */
+    /**
+     * The logger script. It uses {@code dd}, which writes each read immediately; {@code head -c} would buffer lines.
+     */
     private static final String SCRIPT = """
             tasks=$1 base=$2 previous=$3 current=$4 start=$5 total=$6 min=$7 max=$8
             while :; do
@@ -35,7 +37,7 @@ final class OutputLogger {
 
     private OutputLogger() {}
 
-    /** Returns the command, which continues the output that the task has already. */
+    /** Returns the logger's command line. The logger appends to any existing output of the task. */
     static List<String> command(TaskFiles files) throws IOException {
         return command(files, OutputBudget.DEFAULT);
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * <ol>
  *   <li>{@code setsid} starts a session, and {@link #JOIN_GROUPS} joins the task's control groups.
  *   <li>{@code ip netns exec} enters the network namespace, and creates a mount namespace.
- *   <li>{@link #RESTORE_GROUPS} and {@link #SHOW_SECRETS} add mounts to it.
+ *   <li>{@link #RESTORE_GROUPS} and {@link #SHOW_SECRETS} add mounts to the mount namespace.
  *   <li>{@link #SUPERVISE} stays as the parent, to record the exit code.
  *   <li>{@code setpriv} changes the user.
  *   <li>A shell reads the {@link ProgramScript} from standard input. It sets the task's variables and executes the program.
@@ -27,7 +27,7 @@ import java.util.Optional;
  * <p>Steps 1 to 5 run as root, with the fixed environment of {@link HostCommand}. The task's variables are never in
  * their environment or in any argument. Everything that is printed goes through a pipe to the {@link OutputLogger}.
  *
- * @param task the task's id
+ * @param task the task ID
  * @param namespace the name of its network namespace
  * @param groups the {@code cgroup.procs} files of its control groups
  * @param secrets the directory with its secrets
@@ -45,8 +45,9 @@ record ProgramLauncher(
             """;
 
     /**
-     * {@code ip netns exec} mounts a new {@code /sys} without the control groups, from which runtimes such as the JVM
-     * read their limits. So they are first bound elsewhere, in a mount namespace of the task's own, and then moved back.
+     * Preserves the cgroup mounts, from which runtimes such as the JVM read their limits. {@code ip netns exec} mounts
+     * a new {@code /sys} without them, so they are first bind-mounted elsewhere in the task's mount namespace and then
+     * moved back.
      */
     private static final String SAVE_GROUPS = """
             mount -n --rbind /sys/fs/cgroup "$1"
@@ -58,7 +59,7 @@ record ProgramLauncher(
             shift; exec "$@"
             """;
 
-    /** Nobody else sees the mount, because it is in the task's mount namespace. */
+    /** Bind-mounts the secrets read-only. The mount is visible only in the task's mount namespace. */
     private static final String SHOW_SECRETS = """
             mkdir -p -m 755 "$2" && mount --bind -o ro "$1" "$2" || exit 125
             shift 2; exec "$@"
@@ -66,10 +67,10 @@ record ProgramLauncher(
 
     /**
      * Records the exit code, which a restarted node could not get from the kernel. The trap keeps the shell alive when
-     * the whole session gets a signal; the program starts without it.
+     * the whole session is signaled; the program does not inherit it.
      *
-     * <p>Root enters the working directory only if no symbolic link leads there, because the task's user may control
-     * that link. Otherwise the {@link ProgramScript} enters it, with the user's permissions.
+     * <p>Root enters the working directory only if its path contains no symbolic link, because the task's user may
+     * control that link. Otherwise the {@link ProgramScript} enters it, with the user's permissions.
      */
     private static final String SUPERVISE = """
             status=$1; directory=$2; shift 2
@@ -115,7 +116,10 @@ record ProgramLauncher(
         }
     }
 
-    /** The logger is in the control groups too, so that the cost of a task's output counts against its limits. */
+    /**
+     * Returns the command prefix that starts a session and joins the task's cgroups. The logger uses it too, so that
+     * the cost of a task's output counts against its limits.
+     */
     private List<String> inSession() throws IOException {
         var words = new ArrayList<>(List.of("setsid"));
         words.addAll(shell(JOIN_GROUPS));

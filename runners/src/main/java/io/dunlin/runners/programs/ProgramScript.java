@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The last step before a task's program, which runs as the task's user: a shell script that enters the working
- * directory, sets the task's variables, and executes its own arguments. The script is one compound command, so a shell
- * runs none of it if it is cut short.
+ * Generates the shell script that runs as the task's user just before the program. It enters the working directory,
+ * sets the environment variables, and executes its arguments. The script is one compound command, so a shell runs none
+ * of it if it is truncated.
  */
 final class ProgramScript {
     private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
@@ -19,7 +19,7 @@ final class ProgramScript {
 
     /** Returns the script for this host. */
     static String of(List<String> command, Map<String, String> environment, Path directory) {
-        // env would take a program with "=" in its path for a variable.
+        // env would treat a program path that contains "=" as a variable assignment.
         return of(environment, directory, command.getFirst().contains("=") ? Optional.empty() : expandingEnv());
     }
 
@@ -37,8 +37,8 @@ final class ProgramScript {
     /**
      * Returns the script.
      *
-     * @param env the path of an {@code env} that expands references. It can set names that a shell rejects or reserves,
-     *     such as {@code log.level} and {@code UID}, without having a value in its arguments
+     * @param env the path of an {@code env} that expands variable references. It can set names that a shell rejects or
+     *     reserves, such as {@code log.level} and {@code UID}, without exposing their values in its arguments
      */
     static String of(Map<String, String> environment, Path directory, Optional<String> env) {
         String place = quoted(directory.toString());
@@ -54,8 +54,9 @@ final class ProgramScript {
             } else if (SHELL_NAME.matcher(variable.getKey()).matches()) {
                 script.append("export " + assignment + "\n");
             } else {
-                script.append("echo " + quoted("variable " + variable.getKey() + " is not set: that needs GNU env")
-                        + " >&2\n");
+                script.append(
+                        "echo " + quoted("variable " + variable.getKey() + " was not set: this name requires GNU env")
+                                + " >&2\n");
             }
         }
         String prefix = env.map(path -> quoted(path) + " -i -S " + quoted(references.toString()) + " ")
@@ -65,7 +66,8 @@ final class ProgramScript {
 
     private static String quoted(String text) {
         if (text.indexOf('\0') >= 0) { // a shell would drop it silently
-            throw new IllegalArgumentException("a variable or the working directory of the task has a NUL character");
+            throw new IllegalArgumentException(
+                    "an environment variable or the working directory of the task contains a NUL character");
         }
         return "'" + text.replace("'", "'\\''") + "'";
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A program that runs in a namespace of its own. */
+/** A running task that is a host program in its own network namespace. */
 final class ProgramTask implements RunningTask {
     private static final Duration MOMENT = Duration.ofSeconds(2);
 
@@ -24,18 +24,18 @@ final class ProgramTask implements RunningTask {
     private final CompletableFuture<Integer> ended;
     private final Cleaning after;
 
-    /** Attaches a program that runs to a network. */
+    /** Attaches a running program to a network. */
     interface Attaching {
         Endpoint attach(OverlayNetwork network, long pid) throws IOException;
     }
 
-    /** Ends what has left the task's session, and removes what is left on the host. */
+    /** Kills the processes that have left the task's session, and removes the task's leftovers from the host. */
     interface Cleaning {
         void run() throws IOException;
     }
 
     /**
-     * Looks after a program.
+     * Starts supervising a program.
      *
      * @param process the leader of the task's session
      * @param ended completes with the program's exit code
@@ -59,7 +59,10 @@ final class ProgramTask implements RunningTask {
         }
     }
 
-    /** A program that version 0.2.0 started has no logger, and writes to its file directly until it restarts. */
+    /**
+     * Trims the output periodically. A program started by version 0.2.0 has no logger and writes directly to its file
+     * until it restarts.
+     */
     private void keepSmall(OutputFile output) {
         while (!ended.isDone()) {
             try {
@@ -76,7 +79,7 @@ final class ProgramTask implements RunningTask {
         try {
             output.trim(OutputBudget.DEFAULT.maxShare());
         } catch (IOException e) {
-            // it is tried again, and the disk is the host's to watch
+            // retried at the next interval; monitoring disk space is left to the host
         }
     }
 
@@ -121,12 +124,12 @@ final class ProgramTask implements RunningTask {
         }
     }
 
-    /** To the program and all that it started. One that is refused is as one that is not heeded. */
+    /** Signals the program's process group. A failure to send is treated like an ignored signal. */
     private void signal(String name) {
         try {
             var _ = HostCommand.run("sh", "-c", "kill -s \"$1\" -- \"-$2\"", "sh", name, Long.toString(process.pid()));
         } catch (IOException e) {
-            // it has ended meanwhile, or is killed
+            // the process has already exited, or SIGKILL follows
         }
     }
 
@@ -140,7 +143,7 @@ final class ProgramTask implements RunningTask {
             throw new IOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return false; // whoever ends the node has no more time: it is killed
+            return false; // the node is shutting down and cannot wait, so the program is killed
         }
     }
 }

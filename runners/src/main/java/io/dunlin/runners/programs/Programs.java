@@ -24,31 +24,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs programs of the host, each in a network namespace and a session of its own, with a clean environment. They outlive a node that is killed, and are found again. Needs Linux, root,
- * {@code ip} (iproute2) and {@code setsid} (util-linux).
+ * Runs tasks as host programs, each in its own network namespace and session, with a clean environment. Programs keep
+ * running if the node is killed, and the restarted node adopts them. Requires Linux, root, {@code ip} (iproute2) and
+ * {@code setsid} (util-linux).
  *
- * @param directory for what is kept of each task
+ * @param directory the directory for each task's state and output
  */
 public record Programs(Path directory) implements TaskRunner {
     private static final String NAMESPACE = "dunlin-";
     private static final Path NAMESPACES = Path.of("/run/netns"); // ip-netns(8)
     private static final Path CONTROL_GROUPS = Path.of("/sys/fs/cgroup");
-    private static final int EXIT_OF_KILLED = 137; // 128 + SIGKILL, as shells count
+    private static final int EXIT_OF_KILLED = 137; // 128 + SIGKILL, as shells report it
 
-    /** The time that a logger gets to write what is left in its pipe. */
+    /** The maximum time for a logger to drain its pipe. */
     private static final Duration DRAIN = Duration.ofSeconds(2);
 
     public Programs {
         directory = directory.toAbsolutePath(); // helpers do not run in the node's working directory
     }
 
-    /** Says why this host runs no programs; empty: it does. */
+    /** Returns why this host cannot run programs, or empty if it can. */
     public static Optional<String> obstacle() {
         if (!Files.isDirectory(Path.of("/proc/self/ns"))) {
-            return Optional.of("they need Linux");
+            return Optional.of("Linux is required");
         }
         if (!"root".equals(System.getProperty("user.name"))) {
-            return Optional.of("they need root");
+            return Optional.of("root privileges are required");
         }
         return Stream.of("ip", "setsid", "dd")
                 .filter(program -> HostCommand.find(program).isEmpty())
@@ -70,7 +71,7 @@ public record Programs(Path directory) implements TaskRunner {
         return new TaskFiles(directory.resolve(task));
     }
 
-    // ------------------------------------------------------------------ begins
+    // ------------------------------------------------------------------ starting
 
     @Override
     public RunningTask start(TaskOrder task) throws IOException, InterruptedException {
@@ -79,7 +80,7 @@ public record Programs(Path directory) implements TaskRunner {
         if (before.flatMap(Started::process).isPresent()) {
             return find(task, files, before.get());
         }
-        if (before.isPresent() && Files.exists(files.status())) { // it ended while no node was there
+        if (before.isPresent() && Files.exists(files.status())) { // the program exited while the node was not running
             return new EndedProgram(files.exitCode(EXIT_OF_KILLED), () -> clean(task.id()));
         }
         clean(task.id());
@@ -108,7 +109,12 @@ public record Programs(Path directory) implements TaskRunner {
         }
     }
 
-    /** @param exit completes with the exit code of the task's shell, which counts if that has written none */
+    /**
+     * Returns the handle for a running program.
+     *
+     * @param exit completes with the exit code of the supervising shell, which is used if the shell recorded none for
+     *     the program
+     */
     private RunningTask running(
             TaskOrder task,
             ProcessHandle process,
@@ -126,15 +132,19 @@ public record Programs(Path directory) implements TaskRunner {
                 () -> clean(task.id()));
     }
 
-    /** Gives a program its network back that outlived the node. It is reached by its process: whoever started the node may see no names of namespaces that were given before. */
+    /**
+     * Reattaches a program that outlived the node. Its namespace is identified by PID, because the restarted node may
+     * be in a mount namespace where earlier namespace names are not visible.
+     */
     private RunningTask find(TaskOrder task, TaskFiles files, Started started) throws IOException {
-        ProcessHandle process = started.process().orElseThrow(() -> new IOException("it has ended meanwhile"));
+        ProcessHandle process = started.process()
+                .orElseThrow(() -> new IOException("the program exited before it could be reattached"));
         Endpoint endpoint =
                 attach(task.network(), EndpointSpec.named(task.name()).pid(started.pid()));
         return running(task, process, process.onExit().thenApply(_ -> EXIT_OF_KILLED), endpoint, files);
     }
 
-    /** Attaches a task, with a way to the outside unless its network is internal. */
+    /** Attaches a task's endpoint, with a gateway for external traffic unless the network is internal. */
     public static Endpoint attach(OverlayNetwork network, EndpointSpec endpoint) throws IOException {
         return network.attach(
                 endpoint, network.spec().isInternal() ? EndpointOptions.DEFAULT : EndpointOptions.DEFAULT.gateway());
@@ -171,9 +181,9 @@ public record Programs(Path directory) implements TaskRunner {
         return environment;
     }
 
-    // ------------------------------------------------------------------ ends
+    // ------------------------------------------------------------------ stopping
 
-    /** Removes all but a task's output, after its processes. */
+    /** Kills a task's processes, then removes everything except its output. */
     private void clean(String task) throws IOException {
         String namespace = NAMESPACE + task;
         new TaskProcesses(task, namespace).kill();
@@ -186,7 +196,10 @@ public record Programs(Path directory) implements TaskRunner {
         files(task).forgetProgram();
     }
 
-    /** Lets a logger write the program's last lines, which usually say why it failed, and then makes sure that it is gone. */
+    /**
+     * Lets a logger write the program's last lines, which usually explain a failure, and kills it if it does not exit
+     * in time.
+     */
     private static void drain(ProcessHandle logger) {
         var _ = logger.onExit()
                 .completeOnTimeout(logger, DRAIN.toMillis(), TimeUnit.MILLISECONDS)

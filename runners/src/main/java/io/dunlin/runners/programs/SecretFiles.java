@@ -9,9 +9,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /**
- * The secrets of one task as files of its host: in memory, below a directory that root alone may enter. The task sees them by a bind mount.
+ * Stores the secrets of one task as files on a tmpfs, under a directory that only root can enter. The task sees them
+ * through a bind mount.
  *
- * @param task its id
+ * @param task the task ID
  */
 public record SecretFiles(String task) {
     private static final Path ALL = Path.of("/run/dunlin-secrets");
@@ -21,12 +22,12 @@ public record SecretFiles(String task) {
         return ALL.resolve(task);
     }
 
-    /** Returns the host's file of a secret. No target has a percent sign of its own. */
+    /** Returns the host path of a secret. Slashes in the target become percent signs, which a target cannot contain. */
     public Path file(TaskSecret secret) {
         return directory().resolve(secret.target().replace('/', '%'));
     }
 
-    /** Writes the files of a task, if it has secrets. */
+    /** Writes the task's secret files, if it has secrets. */
     public void write(TaskOrder order) throws IOException {
         List<TaskSecret> secrets = order.spec().secrets();
         if (secrets.isEmpty()) {
@@ -35,7 +36,8 @@ public record SecretFiles(String task) {
         remove();
         Files.createDirectories(directory());
         Files.setPosixFilePermissions(ALL, PosixFilePermissions.fromString("rwx------"));
-        // Only where /run is on a disk: a container engine would not see the mounts of a node that systemd confines.
+        // Mount a tmpfs only if /run is not one already: a container engine cannot see mounts made by a node that
+        // systemd sandboxes.
         if (!Files.getFileStore(ALL).type().equals(IN_MEMORY)) {
             HostCommand.run(
                     "mount",
@@ -55,7 +57,7 @@ public record SecretFiles(String task) {
         }
     }
 
-    /** Removes the files, if there are any. */
+    /** Removes the secret files, if there are any. */
     public void remove() throws IOException {
         if (!Files.isDirectory(directory())) {
             return;

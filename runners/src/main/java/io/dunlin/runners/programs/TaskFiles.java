@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The files that a node keeps of one task, so that it finds the program again after it was killed.
+ * The state files of one task, which let a restarted node find the running program.
  *
- * @param directory of this task alone
+ * @param directory the task's own directory
  */
 record TaskFiles(Path directory) {
     Path status() {
@@ -25,16 +25,17 @@ record TaskFiles(Path directory) {
     }
 
     /**
-     * A program that was started.
+     * Identifies a started process.
      *
-     * @param startMillis when, as the system tells it: a process that has the same number later started at another time
+     * @param startMillis the start time that the operating system reports, which distinguishes the process from a later
+     *     one with the same PID
      */
     record Started(long pid, long startMillis) {
         static Started of(ProcessHandle process) {
             return new Started(process.pid(), startMillis(process));
         }
 
-        /** Returns the process; empty if it has ended. */
+        /** Returns the process, or empty if it has exited. */
         Optional<ProcessHandle> process() {
             return ProcessHandle.of(pid).filter(there -> startMillis(there) == startMillis);
         }
@@ -49,7 +50,7 @@ record TaskFiles(Path directory) {
         Files.setPosixFilePermissions(Files.createDirectories(directory), PosixFilePermissions.fromString("rwx------"));
     }
 
-    /** An empty directory that the helpers may mount on. */
+    /** Returns the path of a directory that the launch helpers use as a temporary mount point. */
     Path mountPoint() {
         return directory.resolve("mount");
     }
@@ -69,12 +70,12 @@ record TaskFiles(Path directory) {
         Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Returns the program that was started last; empty: there was none. */
+    /** Returns the most recently started program, or empty if there is none. */
     Optional<Started> started() {
         return read("started");
     }
 
-    /** Returns the program's {@link OutputLogger}; empty if version 0.2.0 started the program. */
+    /** Returns the program's {@link OutputLogger}, or empty if version 0.2.0 started the program. */
     Optional<Started> logger() {
         return read("logger");
     }
@@ -88,7 +89,7 @@ record TaskFiles(Path directory) {
         }
     }
 
-    /** Returns the exit code that a program has left; {@code otherwise}: it has left none, as it was killed. */
+    /** Returns the recorded exit code, or {@code otherwise} if none was recorded because the task was killed. */
     int exitCode(int otherwise) {
         try {
             return Integer.parseInt(Files.readString(status()).strip());

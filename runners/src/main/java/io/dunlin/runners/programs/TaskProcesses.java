@@ -7,14 +7,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * All processes that a task has started, also those that left its session. They are told by the task's namespace, as long as that has its name, and by a variable that they inherit: numbers of
- * processes and of namespaces are given out again.
+ * Finds and kills all processes of a task, including those that left its session. They are identified by the task's
+ * named network namespace and by an inherited environment variable, because PIDs and namespace inode numbers are
+ * reused.
  *
- * @param task its id
- * @param namespace the name of its namespace (ip-netns(8))
+ * @param task the task ID
+ * @param namespace the name of the task's network namespace (ip-netns(8))
  */
 record TaskProcesses(String task, String namespace) {
-    /** A process may start others while it is looked at. */
+    /** The maximum number of kill passes. Several are needed because a process may fork during a pass. */
     private static final int LOOKS = 10;
 
     private static final String VARIABLE = "DUNLIN_TASK_ID";
@@ -46,18 +47,19 @@ record TaskProcesses(String task, String namespace) {
                     .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.strip())).stream())
                     .toList();
         } catch (IOException | NumberFormatException e) {
-            return List.of(); // it has no name here: whoever started the node sees no earlier ones
+            // the name is not visible, for example because the node was restarted in another mount namespace
+            return List.of();
         }
     }
 
-    /** A process shows the environment that it began with (proc(5), environ). */
+    /** Returns whether the initial environment of a process contains the task's variable (proc(5), environ). */
     private boolean isOfTask(ProcessHandle process) {
         try {
             Path environment = Path.of("/proc", Long.toString(process.pid()), "environ");
             String all = Files.readString(environment, StandardCharsets.ISO_8859_1);
             return List.of(all.split("\0")).contains(mark());
         } catch (IOException e) {
-            return false; // it has ended meanwhile
+            return false; // the process has already exited
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Tasks that are programs of the host: {@link io.dunlin.runners.programs.Programs} runs them. */
+/** Runs tasks as programs on the host. The entry point is {@link io.dunlin.runners.programs.Programs}. */
 @NullMarked
 package io.dunlin.runners.programs;
 
