@@ -5,36 +5,36 @@ import io.dunlin.daemon.errors.BadInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where a host is in its swarm, by Docker's options. */
+/** The options that set a host's addresses in a swarm. They have the same names as Docker's. */
 final class AddressOptions {
     @Option(
             names = "--advertise-addr",
             paramLabel = "IP|INTERFACE",
-            description =
-                    "The address that the swarm's nodes reach this host at. Not needed where it has a single one.")
+            description = "Set the address advertised to other nodes. Optional if the host has only one address.")
     private @Nullable String advertise;
 
     @Option(
             names = "--listen-addr",
             paramLabel = "IP|INTERFACE[:PORT]",
-            description = "Where it listens if it is a manager. Default: 0.0.0.0:2377.")
+            description = "Set the address that the node listens on as a manager. Default: 0.0.0.0:2377.")
     private @Nullable String listen;
 
     @Option(
             names = {"--data-path-addr", "--datapath-addr"},
             paramLabel = "IP|INTERFACE",
-            description = "The node's own address on the underlay. Default: the advertised one.")
+            description = "Set the underlay address for data path traffic. Default: the advertised address.")
     private @Nullable String dataPath;
 
     @Option(
             names = "--data-path-port",
             paramLabel = "PORT",
-            description = "The UDP port of data paths, 1024 to 49151. Default: 4789, or what the swarm has.")
+            description =
+                    "Set the UDP port for data path traffic, 1024 to 49151. Default: the swarm's port, or 4789 in a new swarm.")
     private @Nullable Integer dataPathPort;
 
     HostAddresses given() {
         if (dataPathPort != null && (dataPathPort < 1024 || dataPathPort > 49_151)) {
-            throw new BadInput("--data-path-port " + dataPathPort + ": allowed are 1024 to 49151");
+            throw new BadInput("invalid --data-path-port " + dataPathPort + ": expected 1024 to 49151");
         }
         return new HostAddresses(advertise, listen, dataPath, dataPathPort);
     }

@@ -5,22 +5,22 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Completion in bash. picocli has a generator for bash as well, which takes any word of the line for the command: behind {@code network ls --node node} it
- * offers the options of {@code node ls}.
+ * Generates the bash completion script. picocli's own generator is not used because it treats any word on the line as a
+ * command: after {@code network ls --node node} it offers the options of {@code node ls}.
  */
 final class BashCompletion {
     private static final String COMPLETE = """
             _overlay_node() {
                 local entries=() entry name rest words=() command= takes=- argument=- i
                 local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD - 1]}
-                if [[ $word == = ]]; then # --role=worker comes as three words
+                if [[ $word == = ]]; then # bash splits --role=worker into three words
                     word=
                 elif [[ $before == = ]]; then
                     before=${COMP_WORDS[COMP_CWORD - 2]}
                 fi
                 _overlay_node_entries ''
                 for ((i = 1; i < COMP_CWORD; i++)); do
-                    if [[ ${COMP_WORDS[i]} == -- ]]; then # another program's words follow
+                    if [[ ${COMP_WORDS[i]} == -- ]]; then # the remaining words belong to another program
                         if declare -F _command_offset >/dev/null; then
                             _command_offset $((i + 1))
                         else
@@ -42,7 +42,7 @@ final class BashCompletion {
                 [[ $takes != - || $word == -* ]] || takes=$argument
                 case $takes in
                 -) COMPREPLY=($(compgen -W "${words[*]}" -- "$word")) ;;
-                /) COMPREPLY=() && compopt -o default ;; # readline's own completion of files
+                /) COMPREPLY=() && compopt -o default ;; # use the default file name completion
                 \\*) COMPREPLY=() ;;
                 *) COMPREPLY=($(compgen -W "$takes" -- "$word")) ;;
                 esac
@@ -53,11 +53,14 @@ final class BashCompletion {
     private BashCompletion() {}
 
     static String script(Map<String, List<String>> table) {
-        return "# Completion of overlay-node for bash. \"overlay-node completion --help\" says where this belongs.\n"
+        return "# bash completion for overlay-node. See \"overlay-node completion --help\" for how to install it.\n"
                 + entries(table) + COMPLETE;
     }
 
-    /** Returns a function that sets {@code entries} to a command's lines, or fails where there is no such command. zsh reads it as well. */
+    /**
+     * Returns a shell function that sets {@code entries} to a command's lines of the table, and fails for an unknown
+     * command. The zsh script uses the same function.
+     */
     static String entries(Map<String, List<String>> table) {
         return table.entrySet().stream()
                 .map(command -> "    '" + command.getKey() + "')\n        entries=("

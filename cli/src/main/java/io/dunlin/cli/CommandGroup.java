@@ -6,10 +6,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that does nothing without one of its subcommands, and names them. */
+/** A command that only groups subcommands. Running it without one is a usage error that lists them. */
 abstract class CommandGroup implements Runnable {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Override
@@ -18,6 +18,6 @@ abstract class CommandGroup implements Runnable {
         List<String> first = names.subList(0, names.size() - 1);
         throw new ParameterException(
                 spec.commandLine(),
-                "a command is missing: " + String.join(", ", first) + " or " + names.get(names.size() - 1));
+                "missing command: expected " + String.join(", ", first) + " or " + names.get(names.size() - 1));
     }
 }

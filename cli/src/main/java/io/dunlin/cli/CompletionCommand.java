@@ -6,25 +6,26 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node completion}: what has a shell complete commands, options and their values. */
+/** {@code overlay-node completion}: prints a shell completion script. */
 @Command(
         name = "completion",
-        description =
-                "Prints a script that has a shell complete this program's commands, options and their values. Put it where the shell looks for such"
-                        + " scripts, and open a new shell. Print it anew after an upgrade.",
+        description = {
+            "Generate a shell completion script.",
+            "Save the script in your shell's completion directory and open a new shell. Generate it again after an upgrade."
+        },
         footer = {
             "  overlay-node completion bash > ~/.local/share/bash-completion/completions/overlay-node",
-            "  overlay-node completion zsh > ~/.zfunc/_overlay-node         with ~/.zfunc in zsh's fpath",
+            "  overlay-node completion zsh > ~/.zfunc/_overlay-node    # ~/.zfunc must be in fpath",
             "  overlay-node completion fish > ~/.config/fish/completions/overlay-node.fish",
-            "  source <(overlay-node completion bash)                       for this shell alone; zsh has the same"
+            "  source <(overlay-node completion bash)    # this shell only; also works in zsh"
         })
 final class CompletionCommand implements Runnable {
-    @Parameters(paramLabel = "bash|zsh|fish", description = "The shell.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @Parameters(paramLabel = "bash|zsh|fish", description = "The shell to generate the script for.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private String shell;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Override
@@ -34,7 +35,7 @@ final class CompletionCommand implements Runnable {
             case "bash" -> BashCompletion.script(table);
             case "zsh" -> ZshCompletion.script(table);
             case "fish" -> FishCompletion.script(table);
-            default -> throw new BadInput("no completion for shell \"" + shell + "\": allowed are bash, zsh and fish");
+            default -> throw new BadInput("unsupported shell \"" + shell + "\": expected bash, zsh or fish");
         };
         spec.commandLine().getOut().print(script);
         spec.commandLine().getOut().flush();

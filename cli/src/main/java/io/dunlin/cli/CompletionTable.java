@@ -12,21 +12,26 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * What can follow each command, for the completion of all shells: lines {@code WORD:TAKES:DESCRIPTION}. WORD is a subcommand or an option, and empty for
- * the command's arguments. TAKES is what comes behind it: {@value #NOTHING} nothing, {@value #TEXT} any text, {@value #FILE} a file, or the words that are
- * allowed. Neither field can have a colon in it.
+ * Lists the words that can follow each command, for the completion scripts of all shells.
+ *
+ * <p>Each line has the form {@code WORD:TAKES:DESCRIPTION}. WORD is a subcommand or an option, or is empty for a
+ * positional argument. TAKES describes the value that follows: {@value #NOTHING} for none, {@value #TEXT} for any text,
+ * {@value #FILE} for a file, or a list of the valid values. WORD and TAKES cannot contain a colon.
  */
 final class CompletionTable {
     private static final String NOTHING = "-";
     private static final String TEXT = "*";
     private static final String FILE = "/";
 
-    /** A label such as {@code worker|manager} lists the words that are allowed. Placeholders, such as {@code NAME|PATH}, are in capitals. */
+    /**
+     * Matches a parameter label that lists the valid values, such as {@code worker|manager}. Placeholders such as
+     * {@code NAME|PATH} are in upper case.
+     */
     private static final Pattern WORDS = Pattern.compile("[a-z][a-z-]*(\\|[a-z][a-z-]*)*");
 
     private CompletionTable() {}
 
-    /** Returns the lines of each command, by its name without that of the program. */
+    /** Returns the lines of each command, keyed by the command's qualified name without the program name. */
     static Map<String, List<String>> of(CommandSpec program) {
         var table = new LinkedHashMap<String, List<String>>();
         add(table, "", program);
@@ -42,7 +47,7 @@ final class CompletionTable {
                 return;
             }
             lines.add(line(word, NOTHING, subcommand.usageMessage().description()));
-            // "help" has no line of its own: shells skip it, and complete the command that follows
+            // "help" has no entry in the table, so the scripts skip it and complete the command that follows.
             if (!(subcommand.userObject() instanceof HelpCommand)) {
                 add(table, name.isEmpty() ? word : name + " " + word, subcommand);
             }
@@ -71,16 +76,19 @@ final class CompletionTable {
         return argument.typeInfo().getClassName().equals("java.nio.file.Path") ? FILE : TEXT;
     }
 
-    /** Shells have a line for each description, so it is its first sentence. */
+    /**
+     * Formats a line of the table. Only the first sentence of the description is kept, because shells show it on one
+     * line.
+     */
     private static String line(String word, String takes, String... description) {
         return word + ":" + takes + ":"
                 + String.join(" ", description).replaceFirst("\\. .*", "").replaceFirst("\\.$", "");
     }
 
     /**
-     * Returns the lines as words of a shell. All of our shells read this form of quotes.
+     * Returns the lines as single-quoted shell words, in a form that bash, zsh and fish all accept.
      *
-     * @param separator in front of each
+     * @param separator the text to put before each word
      */
     static String quoted(List<String> lines, String separator) {
         return lines.stream()

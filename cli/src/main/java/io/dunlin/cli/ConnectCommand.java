@@ -20,35 +20,37 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node connect}: a connection to a workload, for a person or a pipe. */
+/** {@code overlay-node connect}: connects standard input and output to a workload. */
 @Command(
         name = "connect",
-        description =
-                "Connects standard input and output to a workload or a service of a network, as netcat does, until the other side ends.",
+        description = {
+            "Connect standard input and output to a workload or service.",
+            "Works like netcat, and exits when the remote side closes the connection."
+        },
         footer = {
             "  printf 'GET / HTTP/1.0\\r\\n\\r\\n' | overlay-node connect web:80",
             "  ssh -o ProxyCommand='overlay-node connect %%h:%%p' user@build"
         })
 final class ConnectCommand implements Callable<Integer> {
-    /** For the reason why nothing came. */
+    /** How long to wait for an error message from the node after a connection has closed without data. */
     private static final long PATIENCE_SECONDS = 1;
 
     private static final int MOST_NEWS = 8;
 
     @Mixin
-    private WayOptions way = new WayOptions();
+    private WayOptions forwarding = new WayOptions();
 
     @Parameters(
             index = "0",
             paramLabel = "NAME:PORT",
-            description = "A service, an endpoint or an address, and its port.")
+            description = "The target: a service name, endpoint name or IP address, and a port.")
     private String target = "";
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    /** What the node says: where it listens for this program, and after that what went wrong. */
+    /** A message from the node: first the socket that it listens on for this command, then any errors. */
     private sealed interface News {
         record Listens(Path socket) implements News {}
 
@@ -59,9 +61,9 @@ final class ConnectCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var _ = ForwardingSpec.parse(null, target, false); // what is wrong is said before anything begins
+        var _ = ForwardingSpec.parse(null, target, false); // Validates the target before contacting or starting a node.
         var news = new ArrayBlockingQueue<News>(MOST_NEWS);
-        try (LeadingNode node = way.open(this::say)) {
+        try (LeadingNode node = forwarding.open(this::say)) {
             Thread.ofVirtual().start(() -> listen(node, news));
             Path socket = switch (news.take()) {
                 case News.Listens(Path path) -> path;

@@ -14,55 +14,55 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node demo}: a swarm at work, on this machine. */
+/** {@code overlay-node demo}: runs a demonstration swarm on this machine. */
 @Command(
         name = "demo",
         description = {
-            "Shows a swarm at work on this machine: three managers, two workers, and a host with nothing but Linux's own VXLAN device, all in"
-                    + " network namespaces of their own. Real programs then use an encrypted network (ping, curl, iperf3 where installed),"
-                    + " and what they see is shown as it happens and as a table. A service answers by its name, while the leading manager is"
-                    + " killed. Takes about a minute.",
-            "Cleans up after itself, also on Ctrl-C. Root is not needed where user namespaces are allowed."
+            "Run a demo swarm on this machine.",
+            "Starts three managers, two workers and a host with only a Linux VXLAN device, each in its own network namespace. Runs ping, curl and"
+                    + " iperf3 (if installed) over an encrypted network, and shows the results live and as a table. Kills the leader while a service"
+                    + " is being reached by name. Takes about a minute.",
+            "Cleans up on exit, including Ctrl-C. Does not need root if user namespaces are enabled."
         },
         footer = {
             "  overlay-node demo",
-            "  overlay-node demo --keep                 stay up, to look around",
+            "  overlay-node demo --keep    # keep the swarm running",
             "  overlay-node demo --json results.json --megabytes 1000"
         })
 final class DemoCommand implements Callable<Integer> {
     private static final int MOST_MEGABYTES = 10_000;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Write the results to FILE too, as JSON.")
+    @Option(names = "--json", paramLabel = "FILE", description = "Also write the results to FILE as JSON.")
     private @Nullable Path json;
 
     @Option(
             names = "--keep",
-            description = "Stay up after the checks, until Ctrl-C; commands to look around are shown.")
+            description = "Keep the swarm running after the checks until Ctrl-C, and print commands for exploring it.")
     private boolean keep;
 
     @Option(
             names = "--megabytes",
             paramLabel = "N",
             defaultValue = "200",
-            description = "Size of the large transfer, 1 to " + MOST_MEGABYTES + " (default: ${DEFAULT-VALUE}).")
+            description = "Set the size of the bulk transfer in megabytes, 1 to " + MOST_MEGABYTES
+                    + ". Default: ${DEFAULT-VALUE}.")
     private int megabytes;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (megabytes < 1 || megabytes > MOST_MEGABYTES) {
-            throw new BadInput("--megabytes " + megabytes + ": allowed are 1 to " + MOST_MEGABYTES);
+            throw new BadInput("invalid --megabytes " + megabytes + ": expected 1 to " + MOST_MEGABYTES);
         }
         if (json != null) {
             Path directory = json.toAbsolutePath().getParent();
             if (Files.isDirectory(json)
                     || directory == null
                     || !Files.isWritable(Files.exists(json) ? json : directory)) {
-                throw new BadInput(
-                        "--json " + json + " cannot be written: name a file in a directory that you may write to");
+                throw new BadInput("cannot write --json " + json + ": expected a file in a writable directory");
             }
         }
         var options = new Demo.Options(Optional.ofNullable(json), keep, megabytes, Version.text());

@@ -20,30 +20,34 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code overlay-node endpoint}: the workloads that a running node attaches to its networks. */
+/** {@code overlay-node endpoint}: manages the endpoints that attach workloads to a node's networks. */
 @Command(
         name = "endpoint",
-        description =
-                "Shows the endpoints of a running node, attaches workloads to its networks and detaches them. What is attached so lasts until the"
-                        + " node ends; the node's file is for what is to be there after each start.",
+        description = {
+            "Manage endpoints.",
+            "An endpoint attaches a workload to a network. Endpoints attached by command last until the node stops; to keep one across restarts,"
+                    + " declare it in the configuration file."
+        },
         subcommands = {EndpointCommand.Ls.class, EndpointCommand.Attach.class, EndpointCommand.Detach.class},
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "  overlay-node endpoint attach --network backend --name db --netns db",
             "  overlay-node endpoint ls",
-            "  overlay-node endpoint COMMAND --help     more about a command"
+            "  overlay-node endpoint COMMAND --help    # help for a command"
         })
 final class EndpointCommand extends CommandGroup {
     @Command(
             name = "ls",
-            description =
-                    "Shows the endpoints of a running node, one a line: those that are attached, and those that wait and why.",
+            description = {
+                "List endpoints.",
+                "Shows the node's attached endpoints, and its pending endpoints with the reason for each."
+            },
             footer = {
                 "  overlay-node endpoint ls",
                 "  overlay-node endpoint ls --network backend --json | jq .endpoints[].addresses"
             })
     static final class Ls extends ListQuestion {
-        @Option(names = "--network", paramLabel = "NAME", description = "Only those of this network.")
+        @Option(names = "--network", paramLabel = "NAME", description = "List only the endpoints of this network.")
         private @Nullable String network;
 
         @Override
@@ -56,10 +60,11 @@ final class EndpointCommand extends CommandGroup {
 
     @Command(
             name = "attach",
-            description =
-                    "Attaches a workload to a network of a running node: makes a device in its namespace, with an address. The node keeps it"
-                            + " attached, as one of its file: a namespace that is not there yet is waited for, and one that ends and comes back"
-                            + " is attached again.",
+            description = {
+                "Attach a workload to a network.",
+                "Creates an interface with an IP address in the workload's network namespace. As with endpoints in the configuration file, the node"
+                        + " waits for a namespace that does not exist yet, and reattaches one that is recreated."
+            },
             footer = {
                 "  overlay-node endpoint attach --network backend --name db --netns db --device eth0",
                 "  overlay-node endpoint attach --name web.2 --pid 4711 --ip 10.1.0.9 --service web"
@@ -71,56 +76,60 @@ final class EndpointCommand extends CommandGroup {
                 names = "--name",
                 required = true,
                 paramLabel = "NAME",
-                description = "The endpoint's name, unique in its network.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+                description = "Set the endpoint name, which must be unique in the network.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String name;
 
         @Option(
                 names = "--ip",
                 paramLabel = "ADDRESS",
-                description = "Its address; a second one of the other IP version. Default: one of each subnet.")
+                description =
+                        "Set the IP address. Repeat for the other IP version. Default: one address from each subnet.")
         private List<String> addresses = new ArrayList<>();
 
         @Option(
                 names = "--netns",
                 paramLabel = "NAME|PATH",
                 description =
-                        "The workload's network namespace: a name of \"ip netns\", or a path. Default: the node's own.")
+                        "Set the workload's network namespace, as an \"ip netns\" name or a path. Default: the node's namespace.")
         private @Nullable String namespace;
 
-        @Option(names = "--pid", paramLabel = "PID", description = "A process in that namespace, in place of --netns.")
+        @Option(
+                names = "--pid",
+                paramLabel = "PID",
+                description = "Use the network namespace of this process instead of --netns.")
         private @Nullable Long pid;
 
         @Option(
                 names = "--device",
                 paramLabel = "NAME",
                 defaultValue = EndpointSpec.DEFAULT_DEVICE,
-                description = "The interface in the namespace. Default: ${DEFAULT-VALUE}.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+                description = "Set the interface name in the namespace. Default: ${DEFAULT-VALUE}.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String device;
 
-        @Option(
-                names = "--route",
-                paramLabel = "CIDR",
-                description = "A further destination that is reached through the interface; may be repeated.")
+        @Option(names = "--route", paramLabel = "CIDR", description = "Add a route through the interface. Repeatable.")
         private List<String> routes = new ArrayList<>();
 
         @Option(
                 names = "--gateway",
-                description = "It reaches addresses beyond the overlay through the node: TCP, UDP and ping.")
+                description = "Allow TCP, UDP and ping to addresses outside the overlay, through the node.")
         private boolean hasGateway;
 
-        @Option(names = "--service", paramLabel = "SERVICE", description = "The service that it stands behind.")
+        @Option(
+                names = "--service",
+                paramLabel = "SERVICE",
+                description = "Add the endpoint to this service as a backend.")
         private @Nullable String service;
 
         @Option(
                 names = "--weight",
                 paramLabel = "N",
                 defaultValue = "1",
-                description = "Its share of the service's new connections, 1 to 100. Default: ${DEFAULT-VALUE}.")
+                description = "Set the load-balancing weight for new connections, 1 to 100. Default: ${DEFAULT-VALUE}.")
         private int weight;
 
-        @SuppressWarnings("NullAway.Init") // check() sets it
+        @SuppressWarnings("NullAway.Init") // set during validation
         private EndpointSpec asked;
 
         @Override
@@ -141,11 +150,11 @@ final class EndpointCommand extends CommandGroup {
 
         private EndpointSpec.Place place() {
             if (namespace != null && pid != null) {
-                throw new BadInput("both --netns " + namespace + " and --pid " + pid + " are given: keep one");
+                throw new BadInput("--netns " + namespace + " and --pid " + pid + " cannot be combined: use only one");
             }
             if (pid != null) {
                 if (pid < 1 || pid > Integer.MAX_VALUE) {
-                    throw new BadInput("--pid " + pid + ": allowed are the numbers of running processes, from 1");
+                    throw new BadInput("invalid --pid " + pid + ": expected the ID of a running process, 1 or greater");
                 }
                 return new EndpointSpec.Place.NamespacePid(pid);
             }
@@ -153,9 +162,9 @@ final class EndpointCommand extends CommandGroup {
                 return new EndpointSpec.Place.OwnNamespace();
             }
             if (namespace.isEmpty() || namespace.equals(".") || namespace.equals("..")) {
-                throw new BadInput("--netns \"" + namespace + "\": allowed are a name such as web1, and a path");
+                throw new BadInput("invalid --netns \"" + namespace + "\": expected a name such as web1, or a path");
             }
-            // A path begins where the command runs, which the node does not know.
+            // A relative path is resolved here, because the node does not know this command's working directory.
             return new EndpointSpec.Place.NamespacePath(
                     namespace.contains("/")
                             ? Path.of(namespace).toAbsolutePath().normalize()
@@ -167,24 +176,25 @@ final class EndpointCommand extends CommandGroup {
             EndpointsReply attached = node.sendAndWait(
                     new AttachEndpoint(network(), EndpointJson.of(asked, hasGateway)),
                     () -> say(
-                            "the node is still attaching it: it waits for an address (Ctrl-C ends this command and not"
-                                    + " what the node does)"));
+                            "waiting for the node to allocate an address (Ctrl-C stops waiting but does not cancel the request)"));
             return new Answer(attached, NetworkText.endpoints(attached));
         }
     }
 
     @Command(
             name = "detach",
-            description =
-                    "Detaches an endpoint of a running node: its device, its name and its connections end. One of the node's file is back with the"
-                            + " next reload or start.",
+            description = {
+                "Detach an endpoint.",
+                "Removes its interface and DNS name, and closes its connections. An endpoint declared in the configuration file is attached again"
+                        + " at the next reload or restart."
+            },
             footer = {
                 "  overlay-node endpoint detach --network backend db",
                 "  overlay-node endpoint detach web.2 --node host1 --json"
             })
     static final class Detach extends NetworkQuestion {
-        @Parameters(paramLabel = "ENDPOINT", description = "The endpoint's name.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @Parameters(paramLabel = "ENDPOINT", description = "The endpoint name.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String endpoint;
 
         @Override

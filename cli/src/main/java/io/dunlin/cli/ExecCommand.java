@@ -23,12 +23,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node exec}: a program with a namespace and an endpoint of its own, for as long as it runs. */
+/** {@code overlay-node exec}: runs a program in a temporary network namespace with its own endpoint. */
 @Command(
         name = "exec",
-        description =
-                "Runs a program in a network: in a namespace of its own, with an address and the network's names, until it ends. The exit code is the"
-                        + " program's. Needs root, and ip (iproute2).",
+        description = {
+            "Run a program in a network.",
+            "The program gets its own network namespace, an IP address and the network's DNS. Exits with the program's exit code."
+                    + " Requires root and ip (iproute2)."
+        },
         footer = {
             "  overlay-node exec --network backend -- curl http://web/",
             "  overlay-node exec --network backend --gateway -- bash"
@@ -37,25 +39,27 @@ final class ExecCommand implements Callable<Integer> {
     private static final Path NAMESPACES = Path.of("/run/netns"); // ip-netns(8)
 
     @Mixin
-    private NodeChoice choice = new NodeChoice();
+    private NodeChoice nodeOptions = new NodeChoice();
 
     @Mixin
     private NetworkOption network = new NetworkOption();
 
-    @Option(names = "--gateway", description = "The program reaches addresses beyond the overlay through the node.")
+    @Option(
+            names = "--gateway",
+            description = "Allow the program to reach addresses outside the overlay, through the node.")
     private boolean hasGateway;
 
     @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The program and its arguments, after --.")
     private List<String> command = new ArrayList<>();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         String name = "exec-" + ProcessHandle.current().pid();
-        Path socket = choice.socket();
+        Path socket = nodeOptions.socket();
         ip("netns", "add", name);
         var isEnded = new AtomicBoolean();
         Runnable end = () -> {
@@ -63,7 +67,7 @@ final class ExecCommand implements Callable<Integer> {
                 end(socket, name);
             }
         };
-        Runtime.getRuntime().addShutdownHook(new Thread(end)); // also where Ctrl-C ends this and the program
+        Runtime.getRuntime().addShutdownHook(new Thread(end)); // Also cleans up after Ctrl-C.
         try {
             ip("-n", name, "link", "set", "lo", "up");
             try (var node = ControlClient.connect(socket)) {
@@ -71,10 +75,10 @@ final class ExecCommand implements Callable<Integer> {
                         .namespace(NAMESPACES.resolve(name).toString());
                 EndpointsReply attached = node.sendAndWait(
                         new AttachEndpoint(network.given(), EndpointJson.of(endpoint, hasGateway)),
-                        () -> say("waits for an address"));
+                        () -> say("waiting for an address"));
                 String waits = attached.endpoints().getFirst().waitsFor();
                 if (waits != null) {
-                    throw new BadInput("the program has no network: " + waits);
+                    throw new BadInput("cannot attach the program to the network: " + waits);
                 }
             }
             var whole = new ArrayList<>(List.of("ip", "netns", "exec", name));
@@ -93,12 +97,12 @@ final class ExecCommand implements Callable<Integer> {
         try (var node = ControlClient.connect(socket)) {
             var _ = node.send(new DetachEndpoint(network.given(), name));
         } catch (BadInput | IOException e) {
-            // it was not attached, or the node has ended, and the endpoint with it
+            // Nothing to detach: the endpoint was never attached, or the node has stopped.
         }
         try {
             ip("netns", "del", name);
         } catch (BadInput | IOException e) {
-            say("namespace " + name + " is left behind: " + OneLine.of(e));
+            say("cannot delete namespace " + name + ": " + OneLine.of(e));
         }
     }
 
@@ -109,7 +113,7 @@ final class ExecCommand implements Callable<Integer> {
         try {
             program = new ProcessBuilder(whole).redirectErrorStream(true).start();
         } catch (IOException e) {
-            throw new BadInput("the program \"ip\" is missing: install iproute2", e);
+            throw new BadInput("cannot run \"ip\": install iproute2", e);
         }
         String said = new String(program.getInputStream().readAllBytes(), Charset.defaultCharset()).strip();
         try {

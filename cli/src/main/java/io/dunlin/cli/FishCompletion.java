@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Completion in fish, which shows what each word is. */
+/** Generates the fish completion script, which shows a description beside each candidate. */
 final class FishCompletion {
     private static final String COMPLETE = """
             function __overlay_node
@@ -22,7 +22,7 @@ final class FishCompletion {
                 set -e words[1]
                 set -l entries (__overlay_node_entries '')
                 while set -q words[1]
-                    if test "$words[1]" = -- # another program's words follow
+                    if test "$words[1]" = -- # the remaining words belong to another program
                         set -e words[1]
                         complete -C (string join ' ' -- (string escape -- $words) $word)
                         return
@@ -61,11 +61,11 @@ final class FishCompletion {
     private FishCompletion() {}
 
     static String script(Map<String, List<String>> table) {
-        return "# Completion of overlay-node for fish. \"overlay-node completion --help\" says where this belongs.\n"
+        return "# fish completion for overlay-node. See \"overlay-node completion --help\" for how to install it.\n"
                 + entries(table) + COMPLETE;
     }
 
-    /** Returns a function that prints a command's lines, or fails where there is no such command. */
+    /** Returns a fish function that prints a command's lines of the table, and fails for an unknown command. */
     private static String entries(Map<String, List<String>> table) {
         return table.entrySet().stream()
                 .map(command -> "        case '" + command.getKey() + "'\n            printf '%s\\n'"

@@ -4,13 +4,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** {@code --format}, for commands that have it in Docker too. */
+/** The {@code --format} option, for commands whose Docker counterpart has it. */
 final class FormatOption {
     enum Format {
         JSON,
         TABLE;
 
-        /** As it is typed. */
+        /** Returns the value as it is typed on the command line. */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
@@ -20,10 +20,11 @@ final class FormatOption {
     @Option(
             names = "--format",
             paramLabel = "json|table",
-            description = "json: one object a line, with the names that --json has. table: for people, as without.")
+            description =
+                    "Set the output format. json prints one object per line, with the same fields as --json. Default: table.")
     private @Nullable Format format;
 
-    /** Returns what was given. */
+    /** Returns the format, or null if the option is absent. */
     @Nullable
     Format given() {
         return format;

@@ -7,12 +7,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code overlay-node forward}: a port of this host that leads to a workload. */
+/** {@code overlay-node forward}: forwards a local port to a workload. */
 @Command(
         name = "forward",
-        description =
-                "Leads connections to a port of this host on to a workload or a service of a network, until Ctrl-C. Needs no"
-                        + " privilege beside that to ask the node, and none with --join.",
+        description = {
+            "Forward a local port to a workload or service.",
+            "Runs until Ctrl-C. Requires only access to the node's control socket, and no privileges at all with --join."
+        },
         footer = {
             "  overlay-node forward 8080 web:80",
             "  overlay-node forward --network backend 0.0.0.0:5432 db:5432",
@@ -20,24 +21,28 @@ import picocli.CommandLine.Parameters;
             "  overlay-node forward --join 192.0.2.10 --network backend 8080 web:80"
         })
 final class ForwardCommand extends WayCommand implements Callable<Integer> {
-    @Option(names = "--udp", description = "Datagrams, and no connections.")
+    @Option(names = "--udp", description = "Forward UDP instead of TCP.")
     private boolean isUdp;
 
     @Parameters(
             index = "0",
             paramLabel = "[ADDRESS:]PORT",
-            description = "Where to listen on this host. A port alone: for programs of this host. 0: any that is free.")
+            description = "The local address to listen on. ADDRESS defaults to loopback; port 0 picks a free port.")
     private String listen = "";
 
     @Parameters(
             index = "1",
             paramLabel = "NAME:PORT",
-            description = "A service, an endpoint or an address, and its port.")
+            description = "The target: a service name, endpoint name or IP address, and a port.")
     private String target = "";
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        lead(listen, target, isUdp, (address, network) -> address + " leads to " + target + " in network " + network);
+        lead(
+                listen,
+                target,
+                isUdp,
+                (address, network) -> address + " forwards to " + target + " in network " + network);
         return ExitCode.OK;
     }
 }

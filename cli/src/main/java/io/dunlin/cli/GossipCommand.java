@@ -21,98 +21,105 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node gossip}: a member of a cluster, and nothing else, until a signal or a command ends it. */
+/** {@code overlay-node gossip}: runs a standalone gossip member until a signal or a {@code leave} command stops it. */
 @Command(
         name = "gossip",
-        description =
-                "Runs a member of a cluster and nothing else: SWIM membership on hashicorp/memberlist's protocol, so members made"
-                        + " of memberlist are as welcome. It leaves on SIGTERM or SIGINT (Ctrl-C).",
+        description = {
+            "Run a standalone gossip member.",
+            "Runs only SWIM membership, using the hashicorp/memberlist protocol, so it can form a cluster with memberlist agents."
+                    + " Leaves the cluster on SIGTERM or SIGINT (Ctrl-C)."
+        },
         footer = {
             "  overlay-node gossip --name n1 --bind 192.168.39.1",
             "  overlay-node gossip --name n2 --bind 192.168.39.2 --join 192.168.39.1 --key-file cluster.keys",
             "  overlay-node gossip --name n3 --bind 127.0.0.1:0 --join 127.0.0.1:7946 --profile local --meta web | jq .",
             "",
-            "It prints one JSON object a line; \"ev\" says of what kind, \"t\" when, in ms since 1970. Bytes are hexadecimal in …Hex, and"
-                    + " text beside it where they are UTF-8:",
-            "  ready                 it listens: addr",
-            "  join, leave, update   a member: name, addr, meta, state (0 alive, 2 failed, 3 left), versions",
-            "  members               once a second: list of NAME=HOST:PORT, health (0 is best)",
-            "  msg                   a user message came: data",
-            "  joined                what came of joining: n answered, err",
-            "  keyring, stats        answers to the commands",
-            "  refused               a command that was not understood or failed: command, err",
-            "  leaving               it has left: err",
-            "  lost                  n events were lost because nobody read them",
+            "Events are printed as one JSON object per line. \"ev\" is the event type and \"t\" the Unix time in milliseconds. Binary values are"
+                    + " hex-encoded in fields ending in Hex, and also given as text if they are valid UTF-8.",
+            "  ready                the member is listening: addr",
+            "  join, leave, update  a member changed: name, addr, meta, versions,",
+            "                       state (0 alive, 2 failed, 3 left)",
+            "  members              every second: list (NAME=HOST:PORT), health (0 is best)",
+            "  msg                  a user message arrived: data",
+            "  joined               result of a join: n (members that responded), err",
+            "  keyring, stats       responses to these commands",
+            "  refused              a command was invalid or failed: command, err",
+            "  leaving              the member has left: err",
+            "  lost                 n events were dropped because the output was not read",
             "",
-            "It takes commands, one a line, on standard input:",
-            "  broadcast TEXT                 a user message to all, best effort",
-            "  send NAME TEXT                 a user message to one, best effort",
-            "  reliable NAME TEXT             the same on a stream",
-            "  meta TEXT                      new metadata",
-            "  join HOST:PORT...              joins through these",
-            "  keyring add|use|remove KEY     changes the keys; KEY in base64. \"use\" makes it the primary, which encrypts",
-            "  keyring list                   fingerprints, the primary first",
-            "  stats                          what it has counted, and what it has refused, by reason",
-            "  leave                          leaves and ends"
+            "Commands are read from standard input, one per line:",
+            "  broadcast TEXT              send a user message to all members (best effort)",
+            "  send NAME TEXT              send a user message to one member (best effort)",
+            "  reliable NAME TEXT          send a user message to one member over TCP",
+            "  meta TEXT                   set this member's metadata",
+            "  join HOST:PORT...           join a cluster through these members",
+            "  keyring add|use|remove KEY  change the keyring (KEY in base64); \"use\" selects",
+            "                              the primary key, which encrypts",
+            "  keyring list                list key fingerprints, the primary key first",
+            "  stats                       print counters, and rejected messages by reason",
+            "  leave                       leave the cluster and exit"
         })
 final class GossipCommand implements Callable<Integer> {
-    @Option(names = "--name", required = true, paramLabel = "NAME", description = "Its name, unique in the cluster.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @Option(
+            names = "--name",
+            required = true,
+            paramLabel = "NAME",
+            description = "Set the member name, which must be unique in the cluster.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private String name;
 
     @Option(
             names = "--bind",
             required = true,
             paramLabel = "HOST[:PORT]",
-            description = "Where it listens, UDP and TCP; port 0: any that is free (default port: "
-                    + GossipConfig.DEFAULT_PORT + ").")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+            description = "Set the UDP and TCP listen address. Port 0 picks a free port. Default port: "
+                    + GossipConfig.DEFAULT_PORT + ".")
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private String bind;
 
     @Option(
             names = "--advertise",
             paramLabel = "HOST[:PORT]",
-            description = "Where others reach it, if that is not where it listens (default: --bind).")
+            description = "Set the address advertised to other members. Default: the --bind address.")
     private @Nullable String advertise;
 
     @Option(
             names = "--join",
             paramLabel = "HOST[:PORT]",
-            description =
-                    "A member to join through; may be given several times. Those that do not answer are tried again and again.")
+            description = "Join the cluster through this member, retrying until it responds. Repeatable.")
     private List<String> join = List.of();
 
     @Mixin
-    private GossipOptions alike = new GossipOptions();
+    private GossipOptions gossipOptions = new GossipOptions();
 
     @Option(
             names = "--meta",
             defaultValue = "",
             paramLabel = "TEXT",
-            description = "What it tells all others of itself, up to 512 bytes.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+            description = "Set the metadata advertised to other members, up to 512 bytes.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private String meta;
 
-    @Option(names = "--no-compression", description = "Do not compress what is sent.")
+    @Option(names = "--no-compression", description = "Disable compression of outgoing messages.")
     private boolean noCompression;
 
     @Option(
             names = "--protocol",
             defaultValue = "" + GossipConfig.DEFAULT_PROTOCOL,
             paramLabel = "N",
-            description = "Version of memberlist's protocol to speak, " + GossipConfig.MIN_PROTOCOL + " to "
-                    + GossipConfig.MAX_PROTOCOL + "; all are understood (default: ${DEFAULT-VALUE}).")
+            description = "Set the memberlist protocol version to send, " + GossipConfig.MIN_PROTOCOL + " to "
+                    + GossipConfig.MAX_PROTOCOL + ". All versions are accepted. Default: ${DEFAULT-VALUE}.")
     private int protocol;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Override
     public Integer call() throws InterruptedException {
         ProgramLog.configure(LogLevel.INFO, LogFormat.TEXT);
         GossipAgent agent = GossipAgent.start(config(), spec.commandLine().getOut());
-        // A signal runs this; the JVM then ends with 128 + the signal's number.
+        // The hook runs on a signal; the JVM then exits with 128 plus the signal number.
         Runtime.getRuntime().addShutdownHook(new Thread(agent::close));
         Thread.ofPlatform()
                 .daemon()
@@ -132,7 +139,7 @@ final class GossipCommand implements Callable<Integer> {
                     .meta(Bytes.utf8(meta))
                     .compression(!noCompression)
                     .protocol(protocol);
-            return alike.applyTo(
+            return gossipOptions.applyTo(
                     advertise == null
                             ? config
                             : config.advertise(TypedAddress.parse(advertise, 0).toString()),

@@ -10,49 +10,50 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What all members of a cluster have to have alike, for commands that are one. */
+/** The gossip options that must match on all members, for commands that join a cluster themselves. */
 final class GossipOptions {
     @Option(
             names = "--key-file",
             paramLabel = "FILE",
             description =
-                    "Encrypt, and take nothing in the clear: base64 keys of 16, 24 or 32 bytes, one a line, the first one"
-                            + " encrypts. Only its owner may have rights to the file.")
+                    "Encrypt gossip with the keys in FILE, and reject unencrypted messages. FILE has one base64 key of 16, 24 or 32 bytes per line;"
+                            + " the first key encrypts. Only its owner may have access to it.")
     private @Nullable Path keyFile;
 
     @Option(
             names = "--profile",
             paramLabel = "lan|wan|local",
-            description = "How often it asks and how long it waits; the same on all members (default: lan).")
+            description =
+                    "Set the profile for probe intervals and timeouts. Use the same on all members. Default: lan.")
     private @Nullable ProfileName profile;
 
     @Option(
             names = "--label",
             paramLabel = "TEXT",
             description =
-                    "The cluster's name: packets with another, or without, are refused. Not a secret (default: none).")
+                    "Set the cluster label. Packets with a different label, or none, are rejected. The label is not a secret. Default: none.")
     private @Nullable String label;
 
-    /** The library's profiles, as they are named here. */
+    /** The command-line names of the gossip library's profiles. */
     enum ProfileName {
         LAN,
         WAN,
         LOCAL
     }
 
-    /** Whether any of them is given. */
+    /** Returns whether any of these options is present. */
     boolean areGiven() {
         return keyFile != null || profile != null || label != null;
     }
 
     /**
-     * Returns the configuration with what is given here.
+     * Returns the configuration with these options applied.
      *
-     * @param notes gets a line if the key file could be somebody else's
-     * @throws io.dunlin.daemon.errors.BadInput if there is something wrong with the key file
+     * @param notes receives a warning if the key file may belong to another user
+     * @throws io.dunlin.daemon.errors.BadInput if the key file is unreadable or invalid
      */
     GossipConfig applyTo(GossipConfig config, Consumer<String> notes) {
-        GossipConfig alike = config.label(label == null ? "" : label)
+        GossipConfig configured = config.label(label == null ? "" : label)
                 .profile(
                         switch (profile) {
                             case WAN -> Profile.wan();
@@ -61,10 +62,10 @@ final class GossipOptions {
                             case null -> Profile.lan();
                         });
         if (keyFile == null) {
-            return alike;
+            return configured;
         }
         KeyRing keys = KeyFile.read(keyFile);
         SecretFile.warning(keyFile).ifPresent(notes);
-        return alike.encrypted(keys);
+        return configured.encrypted(keys);
     }
 }

@@ -6,24 +6,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * SIGHUP, which asks a daemon to read its file again, and ends a program whose terminal was closed.
+ * Handles SIGHUP, which asks a daemon to reload its configuration, and terminates a program whose terminal has been
+ * closed.
  *
- * <p>The JDK has no supported way to take a signal. {@code sun.misc.Signal} of module jdk.unsupported stays until there is one (JEP 260), and is used by
- * reflection, as the compiler warns of it and that warning cannot be turned off.
+ * <p>The JDK has no supported API for signal handlers. {@code sun.misc.Signal} remains in module jdk.unsupported until
+ * there is one (JEP 260). It is called by reflection, because direct use causes a compiler warning that cannot be
+ * suppressed.
  */
 final class HangUp {
     private static final Path TERMINAL = Path.of("/dev/tty");
 
-    /** 128 and the signal's number, as shells count. */
+    /** The shell convention for termination by a signal: 128 plus the signal number. */
     private static final int EXIT_CODE = 128 + 1;
 
     private HangUp() {}
 
     /**
-     * Runs {@code reload} for each SIGHUP from now on. Where the terminal that the program was started from is gone, ends the program instead, as it
-     * would without this.
+     * Installs a handler that runs {@code reload} on each SIGHUP. If the program has lost its controlling terminal, the
+     * handler exits instead, as the default action would.
      *
-     * @return false if this JVM lets nobody take the signal, as with {@code -Xrs} or on Windows
+     * @return false if this JVM does not allow a handler for the signal, as with {@code -Xrs} or on Windows
      */
     static boolean takeFor(Runnable reload) {
         boolean hadTerminal = hasTerminal();
@@ -52,7 +54,7 @@ final class HangUp {
         }
     }
 
-    /** A process can open this file as long as it has a controlling terminal (tty(4)). */
+    /** Returns whether the process has a controlling terminal, which is when it can open {@code /dev/tty} (tty(4)). */
     private static boolean hasTerminal() {
         try (var _ = Files.newInputStream(TERMINAL)) {
             return true;

@@ -11,14 +11,17 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** {@code overlay-node help}: prints what a command's {@code --help} prints. */
 @Command(
         name = "help",
-        description = "Shows the help of a command, as its --help does.",
+        description = "Show help for a command.",
         footer = {"  overlay-node help run", "  overlay-node help service create"})
 final class HelpCommand implements Runnable {
-    @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "The command, such as run or service create.")
+    @Parameters(
+            paramLabel = "COMMAND",
+            arity = "0..*",
+            description = "The command, such as \"run\" or \"service create\".")
     private List<String> names = List.of();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Override

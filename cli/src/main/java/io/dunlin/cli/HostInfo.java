@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a machine offers a node. The names are those of {@code info --format json}, which scripts read.
+ * The host's capabilities for running a node. The component names are the fields of {@code info --format json}, which
+ * scripts read.
  *
- * @param encryption the engines that can encrypt; a node takes the first
- * @param missing why others cannot
+ * @param encryption the available encryption engines; a node uses the first
+ * @param missing the reason why each other engine is unavailable, by engine name
  */
 record HostInfo(
         String version,
@@ -21,10 +22,10 @@ record HostInfo(
         String privileges,
         String controlSockets,
         List<Interface> interfaces) {
-    /** A network interface that has addresses. */
+    /** A network interface with at least one address. */
     record Interface(String name, int mtu, List<String> addresses) {}
 
-    /** For people. */
+    /** Returns the human-readable form. */
     List<String> lines() {
         var lines = new ArrayList<String>();
         lines.add(row("version", version));

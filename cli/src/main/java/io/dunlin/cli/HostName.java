@@ -8,14 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 
-/** A host's name, for the node that runs on it. */
+/** Derives node names from the host name. */
 final class HostName {
     private static final int LONGEST = 63;
     private static final int ENDING = 6;
 
     private HostName() {}
 
-    /** Reads the name from the kernel (proc_sys_kernel(5)), so that no name server is asked. */
+    /** Reads the host name from the kernel (proc_sys_kernel(5)), which avoids a DNS lookup. */
     static String ofThisHost() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname"), StandardCharsets.UTF_8)
@@ -25,7 +25,7 @@ final class HostName {
         }
     }
 
-    /** Turns a host's name into one that a node may have. */
+    /** Converts a host name to a valid node name. */
     static String legal(String host) {
         String name = host.replaceAll("[^A-Za-z0-9_.-]", "-")
                 .replaceAll("\\.{2,}", ".")
@@ -34,7 +34,10 @@ final class HostName {
         return LegalName.isLegal(cut) ? cut : "node";
     }
 
-    /** Makes a name for a node that runs beside others of this host, or where others ran a moment ago: the host's, and an ending. */
+    /**
+     * Returns the host name with a random suffix, so that a temporary node does not clash with current or recent nodes
+     * on this host.
+     */
     static String temporary() {
         var random = new SecureRandom();
         var ending = new StringBuilder("-");

@@ -23,12 +23,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node info}: what a node would find on this machine. */
+/** {@code overlay-node info}: shows the host's capabilities for running a node. */
 @Command(
         name = "info",
-        description =
-                "Shows what this machine offers a node: Java, which kind of socket, device and encryption it would use and why no better one,"
-                        + " privileges, and the addresses a data path could have.",
+        description = {
+            "Show this host's capabilities.",
+            "Shows the Java runtime, the socket type, TUN support and encryption engine that a node would use (and why faster ones are unavailable),"
+                    + " the process's privileges, and the addresses available for the data path."
+        },
         footer = {
             "  overlay-node info",
             "  sudo overlay-node info",
@@ -37,7 +39,7 @@ import picocli.CommandLine.Spec;
 final class InfoCommand implements Callable<Integer> {
     private static final Path TUN = Path.of("/dev/net/tun");
 
-    /** Bits of CapEff, linux/capability.h. */
+    /** The bit numbers of capabilities in CapEff, from linux/capability.h. */
     private static final int CAP_NET_ADMIN = 12;
 
     private static final int CAP_SYS_ADMIN = 21;
@@ -46,7 +48,7 @@ final class InfoCommand implements Callable<Integer> {
     private FormatOption format = new FormatOption();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Override
@@ -74,7 +76,7 @@ final class InfoCommand implements Callable<Integer> {
                         + Runtime.getRuntime().availableProcessors() + " processors",
                 Linux.unavailableReason()
                         .map(reason -> "portable, one datagram at a time: " + reason)
-                        .orElse("linux: system calls by the batch"),
+                        .orElse("linux: batched system calls"),
                 engines.tested().stream().map(each -> each.engine().name()).toList(),
                 missing,
                 tun(),
@@ -100,14 +102,14 @@ final class InfoCommand implements Callable<Integer> {
 
     private static String tun() {
         if (!Linux.isAvailable()) {
-            return "no: endpoints are in memory";
+            return "no: only in-memory endpoints are available";
         }
         try {
             FileChannel.open(TUN, StandardOpenOption.READ, StandardOpenOption.WRITE)
                     .close();
             return "yes, " + TUN;
         } catch (AccessDeniedException e) {
-            return "no: " + TUN + " may not be opened (sudo chmod 0666 " + TUN + ", or run as root)";
+            return "no: " + TUN + " is not accessible (sudo chmod 0666 " + TUN + ", or run as root)";
         } catch (IOException e) {
             return "no: " + TUN + " cannot be opened (sudo modprobe tun): " + e.getMessage();
         }
@@ -126,9 +128,9 @@ final class InfoCommand implements Callable<Integer> {
                 .orElse(0);
         boolean devices = ((effective >> CAP_NET_ADMIN) & 1) != 0;
         boolean namespaces = ((effective >> CAP_SYS_ADMIN) & 1) != 0;
-        return (devices ? "CAP_NET_ADMIN: may make devices" : "no CAP_NET_ADMIN: may not make devices") + "; "
+        return (devices ? "CAP_NET_ADMIN: can create devices" : "no CAP_NET_ADMIN: cannot create devices") + "; "
                 + (namespaces
-                        ? "CAP_SYS_ADMIN: may put them into namespaces"
-                        : "no CAP_SYS_ADMIN: may not put them into namespaces");
+                        ? "CAP_SYS_ADMIN: can move them into namespaces"
+                        : "no CAP_SYS_ADMIN: cannot move them into namespaces");
     }
 }

@@ -10,23 +10,25 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code overlay-node ipam}: address pools. */
+/** {@code overlay-node ipam}: manages address pools. */
 @Command(
         name = "ipam",
-        description = "Shows what address pools hand out, and what a running node has handed out.",
+        description = "Manage IP address pools.",
         subcommands = {IpamPlanCommand.class, IpamCommand.Ls.class, IpamCommand.Reclaim.class},
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "  overlay-node ipam plan --default-addr-pool 10.20.0.0/16 --default-addr-pool-mask-length 26",
-            "  overlay-node ipam ls                     pools and networks of the running node",
-            "  overlay-node ipam reclaim host3          what a node had that will not be back"
+            "  overlay-node ipam ls               # pools and networks of the node",
+            "  overlay-node ipam reclaim host3    # release a failed node's addresses"
         })
 final class IpamCommand extends CommandGroup {
     @Command(
             name = "ls",
-            description =
-                    "Shows the pools of a running node and the networks that it knows: their size, how much is granted, and how much waits in"
-                            + " quarantine. A network's addresses are counted by its owner.",
+            description = {
+                "List address pools and their usage.",
+                "Shows the size of each pool and network, and how much of it is allocated (granted) or in quarantine. A network's addresses are"
+                        + " counted by the node that owns it."
+            },
             footer = {"  overlay-node ipam ls", "  overlay-node ipam ls --node host1 --json | jq .networks"})
     static final class Ls extends Question {
         @Override
@@ -38,13 +40,15 @@ final class IpamCommand extends CommandGroup {
 
     @Command(
             name = "reclaim",
-            description =
-                    "Frees the addresses of a node that failed and will not be back, in the networks that the running node owns. Without, they"
-                            + " are free after pools.reclaimAfter. Addresses of a node that is there are not taken.",
+            description = {
+                "Release the addresses of a permanently failed node.",
+                "Applies to the networks that this node owns. Otherwise the addresses are released after pools.reclaimAfter. The addresses of a"
+                        + " live node are never released."
+            },
             footer = {"  overlay-node ipam reclaim host3", "  overlay-node ipam reclaim host3 --node host1 --json"})
     static final class Reclaim extends Question {
-        @Parameters(paramLabel = "GONE", description = "The node that is gone.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @Parameters(paramLabel = "GONE", description = "The name of the failed node.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String gone;
 
         @Override
@@ -52,7 +56,7 @@ final class IpamCommand extends CommandGroup {
             PoolsReply.Reclaimed reclaimed = node.send(new ReclaimAddresses(gone));
             return new Answer(
                     reclaimed,
-                    List.of("free again: the addresses of " + reclaimed.endpoints() + " endpoints of node " + gone));
+                    List.of("released the addresses of " + reclaimed.endpoints() + " endpoints of node " + gone));
         }
     }
 }

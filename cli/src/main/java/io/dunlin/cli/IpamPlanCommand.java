@@ -29,12 +29,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node ipam plan}: the subnets that a fresh set of pools would hand out, one after the other. */
+/** {@code overlay-node ipam plan}: shows the subnets that unused pools would allocate, in order. */
 @Command(
         name = "plan",
-        description =
-                "Shows the subnets that networks without one of their own would get from these pools, in their order, and what is refused and why."
-                        + " Nothing is changed anywhere.",
+        description = {
+            "Preview the subnets that address pools would allocate.",
+            "Shows, in order, the subnets that networks created without --subnet would get, or why the pools are invalid. Changes nothing."
+        },
         footer = {
             "  overlay-node ipam plan",
             "  overlay-node ipam plan --default-addr-pool 10.20.0.0/16 --default-addr-pool 10.30.0.0/16 --default-addr-pool-mask-length 26 --take 5",
@@ -50,25 +51,25 @@ final class IpamPlanCommand implements Callable<Integer> {
             names = "--exclude",
             paramLabel = "CIDR",
             description =
-                    "A network that is in use elsewhere; may be given several times. No subnet that touches it is handed out.")
+                    "Exclude a range that is in use elsewhere, so that no overlapping subnet is allocated. Repeatable.")
     private List<String> exclusions = List.of();
 
     @Option(
             names = "--take",
             paramLabel = "N",
             defaultValue = "10",
-            description = "How many subnets to show, of each IP version that has a pool: 1 to " + MAX_TAKE
-                    + " (default: ${DEFAULT-VALUE}).")
+            description = "Set the number of subnets to show per IP version, 1 to " + MAX_TAKE
+                    + ". Default: ${DEFAULT-VALUE}.")
     private int take;
 
-    @Option(names = "--json", description = "Print JSON: the same, for scripts.")
+    @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    /** One subnet, as it is printed. */
+    /** An allocated subnet in the output. */
     record Row(String subnet, String gateway, String endpoints) {
         static Row of(IpamState state, Subnet subnet) {
             Usage usage = state.usage(subnet).orElseThrow();
@@ -87,7 +88,7 @@ final class IpamPlanCommand implements Callable<Integer> {
         }
     }
 
-    /** A pool after that. */
+    /** The usage of a pool after the allocations. */
     record PoolRow(String pool, String size, String left) {
         static PoolRow of(Usage usage) {
             return new PoolRow(usage.pool(), Long.toUnsignedString(usage.size()), Long.toUnsignedString(usage.free()));
@@ -99,7 +100,7 @@ final class IpamPlanCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (take < 1 || take > MAX_TAKE) {
-            throw new BadInput("--take " + take + ": allowed are 1 to " + MAX_TAKE);
+            throw new BadInput("invalid --take " + take + ": expected 1 to " + MAX_TAKE);
         }
         IpamConfig config = config();
         IpamState state = orBadInput(IpamState.of(config, UsageListener.NONE));
@@ -139,7 +140,7 @@ final class IpamPlanCommand implements Callable<Integer> {
             return;
         }
         plan.subnets().forEach(row -> out.println(row));
-        plan.pools().forEach(pool -> out.println("left of " + pool.pool() + ": " + pool.left() + " of " + pool.size()));
+        plan.pools().forEach(pool -> out.println("free in " + pool.pool() + ": " + pool.left() + " of " + pool.size()));
     }
 
     private IpamConfig config() {

@@ -16,43 +16,42 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code --join}: a command is a node of its own for as long as it runs, and asks none. */
+/** The {@code --join} options, with which a command runs its own temporary node instead of using a running one. */
 final class JoinOptions {
     @Option(
             names = "--join",
             paramLabel = "HOST[:PORT]",
             description =
-                    "Ask no node of this host, but join this member's cluster for as long as the command runs. Needs no privilege; may be given several"
-                            + " times.")
+                    "Join this member's cluster as a temporary node, instead of using a node on this host. Requires no privileges. Repeatable.")
     private List<String> members = List.of();
 
     @Option(
             names = {"--data-path-addr", "--datapath-addr"},
             paramLabel = "IP|INTERFACE",
             description =
-                    "With --join: the address of this host that others reach. Default: the one that leads to the member.")
+                    "Set the address at which other nodes reach this host (with --join). Default: the source address of the route to the member.")
     private @Nullable String dataPath;
 
     @Mixin
     private GossipOptions gossip = new GossipOptions();
 
     /**
-     * Whether the command is to be a node.
+     * Returns whether {@code --join} is present.
      *
-     * @throws BadInput if something is given that goes with {@code --join} alone
+     * @throws BadInput if an option that requires {@code --join} is present without it
      */
     boolean areGiven() {
         if (members.isEmpty() && (dataPath != null || gossip.areGiven())) {
-            throw new BadInput("--data-path-addr, --key-file, --label and --profile go with --join");
+            throw new BadInput("--data-path-addr, --key-file, --label and --profile require --join");
         }
         return !members.isEmpty();
     }
 
     /**
-     * Describes the node's gossip.
+     * Returns the gossip configuration of the temporary node.
      *
-     * @param node its name
-     * @param notes as in {@link GossipOptions#applyTo}
+     * @param node the node name
+     * @param notes receives warnings, as in {@link GossipOptions#applyTo}
      */
     GossipConfig config(String node, Consumer<String> notes) {
         try {
@@ -84,17 +83,17 @@ final class JoinOptions {
         }
     }
 
-    /** Asks the system from which of its addresses it would send there. Nothing is sent. */
+    /** Returns the source address of the route to the member. No packet is sent. */
     private static IpAddress towards(HostPort member) {
         var address = new InetSocketAddress(member.host(), member.port());
         if (address.isUnresolved()) {
-            throw new BadInput("--join " + member + ": nobody knows the name " + member.host());
+            throw new BadInput("--join " + member + ": cannot resolve " + member.host());
         }
         try (var socket = new DatagramSocket()) {
             socket.connect(address);
             return IpAddress.of(socket.getLocalAddress());
         } catch (IOException e) {
-            throw new BadInput("--join " + member + ": no way leads there from this host: " + OneLine.of(e), e);
+            throw new BadInput("--join " + member + ": no route from this host: " + OneLine.of(e), e);
         }
     }
 }

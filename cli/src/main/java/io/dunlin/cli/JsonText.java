@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.daemon.errors.OneLine;
 
-/** JSON that commands print: a terminal shows it, and does not obey it. A class of its own, as Jackson would else be loaded with every command. */
+/**
+ * Formats JSON output, escaping characters that a terminal would interpret. This is a separate class so that commands
+ * load Jackson only when they need it.
+ */
 final class JsonText {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 

@@ -10,21 +10,24 @@ import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code overlay-node keys}: the keys of a running node's encrypted networks. */
+/** {@code overlay-node keys}: manages the keys of encrypted networks. */
 @Command(
         name = "keys",
-        description = "Shows and turns the keys of a running node's encrypted networks.",
+        description = "Manage the keys of encrypted networks.",
         subcommands = {KeysCommand.Ls.class, KeysCommand.Rotate.class, KeysCommand.Wireshark.class},
         synopsisSubcommandLabel = "COMMAND",
         footer = {
-            "  overlay-node keys ls                     where they stand",
-            "  overlay-node keys rotate --node host1    new ones, now",
-            "  overlay-node keys COMMAND --help         more about a command"
+            "  overlay-node keys ls                     # key rotation status",
+            "  overlay-node keys rotate --node host1    # rotate the keys now",
+            "  overlay-node keys COMMAND --help         # help for a command"
         })
 final class KeysCommand extends CommandGroup {
     @Command(
             name = "ls",
-            description = "Shows the keys' epoch, when new ones are due, and which nodes a change waits for.",
+            description = {
+                "Show the key rotation status.",
+                "Shows the key epoch, when the next rotation is due, and which nodes a rotation is waiting for."
+            },
             footer = {"  overlay-node keys ls", "  overlay-node keys ls --node host1 --json | jq .waitingFor"})
     static final class Ls extends Question {
         @Override
@@ -36,29 +39,33 @@ final class KeysCommand extends CommandGroup {
 
     @Command(
             name = "rotate",
-            description =
-                    "Has all nodes turn to new keys as soon as may be, without waiting until they are due, and prints where the keys"
-                            + " stood. The change is over when \"keys ls\" shows a later epoch and waits for nobody.",
+            description = {
+                "Rotate the keys on all nodes.",
+                "Starts a rotation ahead of schedule and prints the status before it. The rotation is complete when \"keys ls\" shows a later epoch"
+                        + " and is not waiting for any node."
+            },
             footer = {"  overlay-node keys rotate", "  overlay-node keys rotate --node host1 --json | jq .epoch"})
     static final class Rotate extends Question {
         @Override
         Answer ask(ControlClient node) throws IOException {
             KeysReply before = node.send(new RotateKeys());
-            return new Answer(before, List.of("new keys are asked for; so far: " + NetworkText.keys(before)));
+            return new Answer(before, List.of("key rotation requested; previous status: " + NetworkText.keys(before)));
         }
     }
 
     @Command(
             name = "wireshark",
-            description =
-                    "Prints the node's security associations with their keys, as lines of Wireshark's table of ESP, so that a capture can"
-                            + " be read. Who has these lines reads the traffic. Only a node started with \"overlay-node run"
-                            + " --unsafe-show-keys\" gives them. They are those of this moment: ask before keys turn, and after.",
+            description = {
+                "Export the keys for Wireshark.",
+                "Prints the node's security associations and their keys as lines of Wireshark's ESP SA table. Anyone with this output can decrypt"
+                        + " the traffic. Requires a node started with \"overlay-node run --unsafe-show-keys\". Only the current keys are printed, so run"
+                        + " it before and after a key rotation."
+            },
             footer = {
                 "  overlay-node keys wireshark >> ~/.config/wireshark/esp_sa",
                 "  tshark -r underlay.pcap -o esp.enable_encryption_decode:TRUE",
                 "",
-                "Wireshark takes ESP in UDP for such on port 4500: let dataPath.port be that on nodes to be looked at."
+                "Wireshark recognizes UDP-encapsulated ESP on port 4500, so set dataPath.port to 4500 on the nodes that you capture."
             })
     static final class Wireshark extends Question {
         @Override

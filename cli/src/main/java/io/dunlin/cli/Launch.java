@@ -1,8 +1,9 @@
 package io.dunlin.cli;
 
 /**
- * Where the jar begins. Compiled for an old Java (cli/pom.xml), so that a Java too old for the rest can say so in one line instead of
- * an UnsupportedClassVersionError; hence also the old-fashioned code and the look-up by name.
+ * The jar's entry point. This class is compiled for an old Java release (see cli/pom.xml), so that an outdated JVM
+ * prints a one-line error instead of an UnsupportedClassVersionError. For the same reason it avoids recent language
+ * features and loads {@code Main} by name.
  */
 public final class Launch {
     private static final int NEEDED = 25;
@@ -12,9 +13,9 @@ public final class Launch {
     public static void main(String[] arguments) throws Exception {
         String version = System.getProperty("java.specification.version", "unknown");
         if (!recentEnough(version)) {
-            System.err.println("overlay-node needs Java " + NEEDED + " or newer, and this is Java " + version + " ("
+            System.err.println("overlay-node needs Java " + NEEDED + " or newer, but this is Java " + version + " ("
                     + System.getProperty("java.home")
-                    + "): start it with ./overlay-node, which finds one, or set JAVA_HOME");
+                    + "): run ./overlay-node, which finds a suitable JDK, or set JAVA_HOME");
             System.exit(2);
         }
         Class.forName("io.dunlin.cli.Main").getMethod("main", String[].class).invoke(null, (Object) arguments);
@@ -24,7 +25,7 @@ public final class Launch {
         try {
             return Integer.parseInt(version) >= NEEDED;
         } catch (NumberFormatException e) {
-            return false; // "1.8"
+            return false; // Java 8 and earlier report versions such as "1.8".
         }
     }
 }

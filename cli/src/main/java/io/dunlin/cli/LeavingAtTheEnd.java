@@ -10,9 +10,9 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts something that has to be closed when the program ends, also where a signal ends it, and also where that comes before the start is done.
+ * Starts a resource and closes it when the JVM exits, even if a signal arrives while the resource is still starting.
  *
- * @param <T> what is started
+ * @param <T> the type of the resource
  */
 final class LeavingAtTheEnd<T extends Closeable> {
     private final Callable<T> begin;
@@ -20,12 +20,16 @@ final class LeavingAtTheEnd<T extends Closeable> {
     private final CountDownLatch done = new CountDownLatch(1);
     private volatile boolean isEnding;
 
-    /** @param begin leaves nothing behind where it fails, or is interrupted */
+    /**
+     * Creates an instance; {@link #start} starts the resource.
+     *
+     * @param begin starts the resource, and must clean up after itself if it fails or is interrupted
+     */
     LeavingAtTheEnd(Callable<T> begin) {
         this.begin = begin;
     }
 
-    /** Returns when it has started. */
+    /** Starts the resource and returns it once it has started. */
     T start() throws IOException, InterruptedException {
         Thread starter = Thread.ofPlatform().daemon().name("start").unstarted(this::run);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(starter)));
@@ -45,7 +49,7 @@ final class LeavingAtTheEnd<T extends Closeable> {
         try {
             started.complete(begin.call());
         } catch (Exception e) {
-            if (!isEnding) { // else whoever waits is ended as well, and has nothing to say
+            if (!isEnding) { // During shutdown the caller is about to exit too, and should print no error.
                 started.completeExceptionally(e);
             }
         } finally {

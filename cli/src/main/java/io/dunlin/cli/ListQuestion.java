@@ -5,14 +5,14 @@ import java.util.function.Function;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A command that lists what a running node knows, with the flags of Docker's {@code ls}. */
+/** The base class of commands that list objects, with the options of Docker's {@code ls} commands. */
 abstract class ListQuestion extends Question {
     @Mixin
     private FormatOption format = new FormatOption();
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "Print ids or names alone.")
+            description = "Print only IDs or names.")
     private boolean isQuiet;
 
     @Override
@@ -21,17 +21,17 @@ abstract class ListQuestion extends Question {
     }
 
     /**
-     * Answers with a list.
+     * Returns the output for a list.
      *
-     * @param json the whole of it
-     * @param name what other commands take for one of the objects
-     * @param lines the same for people
+     * @param json the complete reply, for {@code --json}
+     * @param name returns the ID or name by which other commands refer to an object
+     * @param lines the human-readable form
      */
     final <T> Answer answer(Object json, List<T> objects, Function<T, String> name, List<String> lines) {
         return answer(json, objects, name, lines, List.of());
     }
 
-    /** Answers with a list that is followed by warnings, unless it is printed for a script. */
+    /** Returns the output for a list, with warnings that are printed only after the human-readable form. */
     final <T> Answer answer(
             Object json, List<T> objects, Function<T, String> name, List<String> lines, List<String> warnings) {
         return isQuiet

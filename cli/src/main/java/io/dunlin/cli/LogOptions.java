@@ -9,15 +9,14 @@ import java.time.InstantSource;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
-/** What a program that runs for long says, and how. */
+/** The logging options of long-running commands. */
 final class LogOptions {
     @Option(
             names = "--log-level",
             paramLabel = "error|warn|info|debug|trace",
             defaultValue = "info",
-            description =
-                    "What is logged to standard error: error, warn, info, debug or trace, each with those before it. Default: ${DEFAULT-VALUE}.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+            description = "Set the level of the log on standard error. Default: ${DEFAULT-VALUE}.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private LogLevel level;
 
     @Option(
@@ -25,16 +24,16 @@ final class LogOptions {
             paramLabel = "text|json",
             defaultValue = "text",
             description =
-                    "text, or json: an object a line, with time, level and message, on standard output as well. Default: ${DEFAULT-VALUE}.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+                    "Set the log format. json prints one object per line with time, level and message, and also applies to standard output. Default: ${DEFAULT-VALUE}.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private LogFormat format;
 
-    /** Logs so from now on. */
+    /** Configures logging with these options. */
     void apply() {
         ProgramLog.configure(level, format);
     }
 
-    /** Prints what the program itself does: plain lines, or objects where the log has them. */
+    /** Returns a consumer that prints progress messages in the selected log format. */
     Consumer<String> steps(PrintWriter out, InstantSource clock) {
         return format == LogFormat.TEXT
                 ? line -> out.println(PrintableText.of(line))

@@ -8,18 +8,18 @@ import java.nio.charset.Charset;
 import java.util.List;
 import picocli.CommandLine;
 
-/** The program: runs the command that the arguments name, and ends with its exit code. */
+/** Runs the command that the arguments select, and exits with its exit code. */
 public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
-        // System.out's own charset is what the terminal speaks; PrintWriter would take UTF-8 for granted.
+        // System.out has the terminal's charset, whereas PrintWriter would default to UTF-8.
         Charset out = System.out.charset();
         int code = run(new PrintWriter(System.out, true, out), new PrintWriter(System.err, true, out), arguments);
         System.exit(code);
     }
 
-    /** As from a shell, but for the end of the JVM. */
+    /** Runs a command line and returns its exit code without exiting the JVM. */
     static int run(PrintWriter out, PrintWriter err, String... arguments) {
         CommandLine program = OverlayNodeCommand.neededBy(arguments);
         RootCommand root = program.getCommand();
@@ -41,7 +41,10 @@ public final class Main {
                 .execute(literally(arguments));
     }
 
-    /** picocli puts the words of a file in the place of {@code @FILE}. What stands behind {@code --} is another program's, such as {@code curl -d @FILE}: there it gets an @ more, which picocli takes away. */
+    /**
+     * Escapes {@code @FILE} arguments after {@code --}. picocli expands them to the file's contents, but there they
+     * belong to another program, as in {@code curl -d @FILE}. picocli removes the added {@code @}.
+     */
     private static String[] literally(String... arguments) {
         int end = List.of(arguments).indexOf("--");
         String[] words = arguments.clone();

@@ -15,20 +15,24 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Writes a man page (man(7)) for each command, from what its {@code --help} has: {@code java -cp overlay-node.jar io.dunlin.cli.ManPages DIRECTORY}. For those who make
- * packages, so it is no command of the program.
+ * Writes a man page (man(7)) for each command from its {@code --help} text: {@code java -cp overlay-node.jar
+ * io.dunlin.cli.ManPages DIRECTORY}. This tool is for packagers, so it is not a subcommand.
  *
- * <p>picocli has a generator too, whose AsciiDoc wants Asciidoctor to become a man page.
+ * <p>picocli's own generator is not used because its AsciiDoc output requires Asciidoctor.
  */
 final class ManPages {
     private static final String SECTION = "1";
 
-    /** As wide as the longest example, which must not be broken. */
+    /** The line width in columns, large enough that no example is wrapped. */
     private static final int WIDTH = 200;
 
     private final String version;
 
-    /** @param version of the program, for the pages' last line */
+    /**
+     * Creates a generator.
+     *
+     * @param version the program's name and version, for the page footer
+     */
     ManPages(String version) {
         this.version = version;
     }
@@ -43,7 +47,7 @@ final class ManPages {
         }
     }
 
-    /** Returns the pages of a command and of all below it, by their files' names. */
+    /** Returns the pages of a command and all its subcommands, by file name. */
     Map<String, String> of(CommandLine program) {
         return withSubcommands(program)
                 .collect(Collectors.toMap(command -> name(command.getCommandSpec()) + "." + SECTION, this::page));
@@ -55,7 +59,7 @@ final class ManPages {
 
     private static Stream<CommandLine> subcommands(CommandLine command) {
         return command.getSubcommands().values().stream()
-                .distinct() // one that has two names is listed twice
+                .distinct() // A command with an alias is listed twice.
                 .filter(each -> !each.getCommandSpec().usageMessage().hidden());
     }
 

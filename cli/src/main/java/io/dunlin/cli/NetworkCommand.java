@@ -24,12 +24,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code overlay-node network}: the networks that a running node takes part in. */
+/** {@code overlay-node network}: manages the networks of a running node. */
 @Command(
         name = "network",
-        description =
-                "Shows the networks that a running node takes part in, and has it join and leave some. What is made so lasts until the node"
-                        + " ends; the node's file is for what is to be there after each start. In a swarm, managers make its networks, and they last.",
+        description = {
+            "Manage networks.",
+            "In a swarm, networks are created on a manager and are persistent. Without a swarm, networks created by command last until the node"
+                    + " stops; to keep one across restarts, declare it in the configuration file."
+        },
         subcommands = {
             NetworkCommand.Ls.class,
             NetworkCommand.Create.class,
@@ -40,14 +42,14 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  overlay-node network create backend",
             "  overlay-node network ls",
-            "  overlay-node network COMMAND --help      more about a command"
+            "  overlay-node network COMMAND --help    # help for a command"
         })
 final class NetworkCommand extends CommandGroup {
     private static final String OVERLAY = "overlay";
 
     @Command(
             name = "ls",
-            description = "Shows the networks that a running node takes part in, one a line.",
+            description = "List networks.",
             footer = {"  overlay-node network ls", "  overlay-node network ls --json | jq .networks[].subnets"})
     static final class Ls extends ListQuestion {
         @Override
@@ -59,87 +61,102 @@ final class NetworkCommand extends CommandGroup {
 
     @Command(
             name = "create",
-            description =
-                    "Has a running node take part in a network: in the cluster's of that name, if there is one, else in a new one. What is not"
-                            + " given is as the cluster has it, or comes from the node's pools.",
+            description = {
+                "Create a network.",
+                "If the cluster already has a network with this name, the node joins it. Settings that you omit are taken from that network, or"
+                        + " allocated from the node's address pools."
+            },
             footer = {
                 "  overlay-node network create backend",
                 "  overlay-node network create --subnet 10.1.0.0/24 --opt encrypted --internal backend",
-                "  overlay-node network create --attachable --label team=a backend      in a swarm, on a manager"
+                "  overlay-node network create --attachable --label team=a backend    # in a swarm"
             })
     static final class Create extends Question {
         private static final String ENCRYPTED = "encrypted";
         private static final String GATEWAY = "gateway";
         private static final String UNDERLAY_MTU = "com.docker.network.driver.mtu=";
 
-        @Parameters(paramLabel = "NETWORK", description = "Its name: letters, digits, dots, underscores and hyphens.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @Parameters(
+                paramLabel = "NETWORK",
+                description = "The network name: letters, digits, dots, underscores and hyphens.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String network;
 
         @Option(
                 names = "--subnet",
                 paramLabel = "CIDR",
-                description = "Its addresses; a second one of the other IP version.")
+                description = "Set the subnet. Repeat for the other IP version.")
         private List<String> subnets = new ArrayList<>();
 
-        @Option(names = "--vni", paramLabel = "N", description = "Its VXLAN network identifier, 1 to 16777215.")
+        @Option(names = "--vni", paramLabel = "N", description = "Set the VXLAN network identifier, 1 to 16777215.")
         private @Nullable Integer vni;
 
         @Option(
                 names = {"-o", "--opt"},
                 paramLabel = "OPTION",
-                description = "encrypted: its packets cross the underlay encrypted, and in no other way."
-                        + " gateway: its endpoints on the node reach the outside through it, unless they have a default route."
-                        + " com.docker.network.driver.mtu=N: the underlay's MTU, in a swarm.")
+                description = {
+                    "Set a driver option. Repeatable.",
+                    "encrypted: encrypt all of the network's traffic on the underlay.",
+                    "gateway: route external traffic of this node's endpoints through the node, unless they already have a default route.",
+                    "com.docker.network.driver.mtu=N: set the underlay MTU in bytes (swarm only)."
+                })
         private List<String> options = new ArrayList<>();
 
-        @Option(names = "--internal", description = "Names from beyond the network are left unanswered.")
+        @Option(names = "--internal", description = "Do not resolve DNS names outside the network.")
         private boolean isInternal;
 
         @Option(
                 names = "--mtu",
                 paramLabel = "BYTES",
-                description = "The largest inner packet. Default: what the underlay leaves.")
+                description =
+                        "Set the MTU inside the network. Default: the underlay MTU minus the encapsulation overhead.")
         private int mtu;
 
         @Option(
                 names = "--attachable",
-                description = "In a swarm: people may attach endpoints, and not its tasks alone.")
+                description = "Allow manually attached endpoints as well as tasks (swarm only).")
         private boolean isAttachable;
 
-        @Option(names = "--ingress", description = "In a swarm: it carries the traffic of published ports.")
+        @Option(
+                names = "--ingress",
+                description =
+                        "Use the network for the ingress routing mesh, which carries the traffic of published ports (swarm only).")
         private boolean isIngress;
 
-        @Option(names = "--gateway", paramLabel = "ADDRESS", description = "In a swarm: the first address of a subnet.")
+        @Option(
+                names = "--gateway",
+                paramLabel = "ADDRESS",
+                description = "Set the gateway address, which must be the first address of a subnet (swarm only).")
         private List<String> gateways = new ArrayList<>();
 
         @Option(
                 names = "--ip-range",
                 paramLabel = "CIDR",
-                description = "In a swarm: the part of a subnet that endpoints get addresses of.")
+                description = "Allocate endpoint addresses from this part of a subnet (swarm only).")
         private List<String> ranges = new ArrayList<>();
 
         @Option(
                 names = "--label",
                 paramLabel = "KEY=VALUE",
-                description = "In a swarm: for people and scripts; may be repeated.")
+                description = "Set a label on the network (swarm only). Repeatable.")
         private Map<String, String> labels = new LinkedHashMap<>();
 
         @Option(
                 names = {"-d", "--driver"},
                 paramLabel = "overlay",
                 defaultValue = OVERLAY,
-                description = "There is no other one; for those who are used to give it.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+                description =
+                        "Set the network driver. Accepted for compatibility with Docker; overlay is the only driver.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String driver;
 
-        @SuppressWarnings("NullAway.Init") // check() sets it
+        @SuppressWarnings("NullAway.Init") // set during validation
         private NetworkSpec asked;
 
         @Override
         void check() {
             if (!driver.equals(OVERLAY)) {
-                throw new BadInput("--driver " + driver + ": allowed is " + OVERLAY);
+                throw new BadInput("invalid --driver " + driver + ": expected " + OVERLAY);
             }
             try {
                 asked = new NetworkSpec(
@@ -157,7 +174,7 @@ final class NetworkCommand extends CommandGroup {
         private boolean isEncrypted() {
             for (String option : options) {
                 if (!option.equals(ENCRYPTED) && !option.equals(GATEWAY) && !option.startsWith(UNDERLAY_MTU)) {
-                    throw new BadInput("--opt " + option + ": allowed are " + ENCRYPTED + ", " + GATEWAY + " and "
+                    throw new BadInput("invalid --opt " + option + ": expected " + ENCRYPTED + ", " + GATEWAY + " or "
                             + UNDERLAY_MTU + "N");
                 }
             }
@@ -178,7 +195,7 @@ final class NetworkCommand extends CommandGroup {
                             ? Integer.parseInt(option.substring(UNDERLAY_MTU.length()))
                             : bytes;
                 } catch (NumberFormatException e) {
-                    throw new BadInput("--opt " + option + ": allowed are whole numbers of bytes", e);
+                    throw new BadInput("invalid --opt " + option + ": expected a whole number of bytes", e);
                 }
             }
             return bytes;
@@ -188,8 +205,8 @@ final class NetworkCommand extends CommandGroup {
         Answer ask(ControlClient node) throws IOException {
             NetworksReply made = node.sendAndWait(
                     request(),
-                    () -> say("the node is still making it: it asks the cluster for a network of that name (Ctrl-C ends"
-                            + " this command and not what the node does)"));
+                    () -> say(
+                            "waiting for the node to look up the network in the cluster (Ctrl-C stops waiting but does not cancel the request)"));
             warn(node, made);
             return new Answer(made, NetworkText.table(made));
         }
@@ -198,7 +215,8 @@ final class NetworkCommand extends CommandGroup {
             try {
                 UnderlayWarnings underlay = UnderlayWarnings.of(node.send(new GetStatus()));
                 made.networks().forEach(each -> underlay.about(each).forEach(this::say));
-            } catch (IOException | BadInput | IllegalArgumentException e) { // the network has been created all the same
+                // The network has been created, so this is only a warning.
+            } catch (IOException | BadInput | IllegalArgumentException e) {
                 say("warning: cannot compare the network with the underlay: " + OneLine.of(e));
             }
         }
@@ -206,15 +224,17 @@ final class NetworkCommand extends CommandGroup {
 
     @Command(
             name = "inspect",
-            description =
-                    "Shows all of a network: in a swarm also which endpoints of which nodes have addresses there.",
+            description = {
+                "Show details of a network.",
+                "In a swarm, also lists the network's endpoints on all nodes, with their addresses."
+            },
             footer = {"  overlay-node network inspect backend", "  overlay-node network inspect backend --json"})
     static final class Inspect extends Question {
         @Mixin
         private FormatOption format = new FormatOption();
 
-        @Parameters(paramLabel = "NETWORK", description = "The network's name, or its id in a swarm.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @Parameters(paramLabel = "NETWORK", description = "The network name, or its ID in a swarm.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String network;
 
         @Override
@@ -228,7 +248,7 @@ final class NetworkCommand extends CommandGroup {
                     .filter(each -> each.isCalled(network))
                     .findFirst()
                     .orElseThrow(() -> new BadInput(
-                            "network " + network + " not found: \"overlay-node network ls\" shows those there are"));
+                            "network " + network + " not found: run \"overlay-node network ls\" to list the networks"));
             var alone = new NetworksReply(List.of(found));
             return new Answer(alone, alone.networks(), NetworkText.details(found));
         }
@@ -236,18 +256,20 @@ final class NetworkCommand extends CommandGroup {
 
     @Command(
             name = "rm",
-            description =
-                    "Has a running node leave a network in which it has no endpoint. Other nodes stay in it. One of the node's file is back"
-                            + " with the next reload or start.",
+            description = {
+                "Remove a network.",
+                "Without a swarm, only this node leaves the network, and it must have no endpoints in it. A network declared in the configuration"
+                        + " file is created again at the next reload or restart."
+            },
             footer = {"  overlay-node network rm backend", "  overlay-node network rm backend --node host1 --json"})
     static final class Rm extends Question {
-        @Parameters(paramLabel = "NETWORK", description = "The network's name.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @Parameters(paramLabel = "NETWORK", description = "The network name.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String network;
 
         @Option(
                 names = {"-f", "--force"},
-                description = "In a swarm: also where endpoints are attached.")
+                description = "Remove the network even if endpoints are attached (swarm only).")
         private boolean isForced;
 
         @Override

@@ -3,15 +3,15 @@ package io.dunlin.cli;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** {@code --network}, for commands about something in one of a node's networks. */
+/** The {@code --network} option, for commands that act within one network. */
 final class NetworkOption {
     @Option(
             names = "--network",
             paramLabel = "NAME",
-            description = "The network. Not needed where the node is part of a single one.")
+            description = "Select the network. Optional if the node has only one.")
     private @Nullable String network;
 
-    /** Returns what was given. */
+    /** Returns the network name, or null if the option is absent. */
     @Nullable
     String given() {
         return network;

@@ -3,7 +3,7 @@ package io.dunlin.cli;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
-/** A question to a running node about something in one of its networks. */
+/** The base class of commands that send a request about an object in one of the node's networks. */
 abstract class NetworkQuestion extends Question {
     @Mixin
     private NetworkOption network = new NetworkOption();

@@ -8,21 +8,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which running node a command speaks to: by name, by its socket, or the only one there is. */
+/**
+ * Selects the running node that a command talks to: by name, by control socket, or by default the only node on this
+ * host.
+ */
 final class NodeChoice {
     @Option(
             names = "--node",
             paramLabel = "NAME",
-            description = "The node's name. Not needed where a single node runs.")
+            description = "Select the local node by name. Optional if only one node is running.")
     private @Nullable String node;
 
     @Option(
             names = "--control",
             paramLabel = "PATH",
-            description = "Its control socket, where that is not $${XDG_RUNTIME_DIR:-/run}/dunlin/NAME.sock.")
+            description =
+                    "Select the local node by its control socket. Default: $${XDG_RUNTIME_DIR:-/run}/dunlin/NAME.sock.")
     private @Nullable Path control;
 
-    /** Whether a person chose one. */
+    /** Returns whether {@code --node} or {@code --control} is present. */
     boolean isGiven() {
         return node != null || control != null;
     }
@@ -30,7 +34,8 @@ final class NodeChoice {
     Path socket() throws IOException {
         if (control != null) {
             if (node != null) {
-                throw new BadInput("both --node " + node + " and --control " + control + " are given: keep one");
+                throw new BadInput(
+                        "--node " + node + " and --control " + control + " cannot be combined: use only one");
             }
             return control;
         }
@@ -42,10 +47,10 @@ final class NodeChoice {
         return switch (found.size()) {
             case 1 -> found.getFirst();
             case 0 ->
-                throw new BadInput("no node runs here: there is no control socket in " + directory
-                        + " (start one with overlay-node run, or name it with --control)");
+                throw new BadInput("no node is running: no control socket found in " + directory
+                        + " (start a node with \"overlay-node run\", or set its socket with --control)");
             default ->
-                throw new BadInput("several nodes run here, choose one with --node: "
+                throw new BadInput("several nodes are running; select one with --node: "
                         + String.join(
                                 ", ",
                                 found.stream()

@@ -18,12 +18,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code overlay-node node}: the nodes of a swarm. */
+/** {@code overlay-node node}: manages the nodes of a swarm. */
 @Command(
         name = "node",
-        description =
-                "Shows and changes the nodes of a swarm, by asking one of its managers. A node is named by its name or its id; self: the one"
-                        + " that is asked.",
+        description = {
+            "Manage swarm nodes.",
+            "Run these commands on a manager. Identify a node by its name or ID, or use \"self\" for the local node."
+        },
         subcommands = {
             NodeCommand.Ls.class,
             NodeCommand.Inspect.class,
@@ -39,7 +40,7 @@ final class NodeCommand extends CommandGroup {
 
     @Command(
             name = "ls",
-            description = "Shows the swarm's nodes, one a line.",
+            description = "List the nodes in the swarm.",
             footer = {
                 "  overlay-node node ls",
                 "  overlay-node node ls --quiet",
@@ -54,17 +55,17 @@ final class NodeCommand extends CommandGroup {
         }
     }
 
-    /** A command about one or several nodes, which it asks about one after the other. */
+    /** The base class of commands that take one or more nodes and send a request for each in turn. */
     abstract static class OfNodes extends Question {
-        @Parameters(paramLabel = "NODE", arity = "1..*", description = "Names or ids of nodes, or self.")
+        @Parameters(paramLabel = "NODE", arity = "1..*", description = "Node names or IDs, or \"self\".")
         private List<String> nodes = new ArrayList<>();
 
         abstract Request<NodesReply> about(String node);
 
-        /** Returns what to print for a node once it is done. */
+        /** Returns the lines to print for a node after its request has succeeded. */
         abstract List<String> lines(NodesReply.Node node);
 
-        /** Whether the command took the manager role from this node, as the reply describes it. */
+        /** Returns whether the command took the manager role from the node that the reply describes. */
         boolean endsManagerRole(NodesReply.Node node) {
             return false;
         }
@@ -90,7 +91,7 @@ final class NodeCommand extends CommandGroup {
 
     @Command(
             name = "inspect",
-            description = "Shows all of one or several nodes.",
+            description = "Show details of one or more nodes.",
             footer = {"  overlay-node node inspect self", "  overlay-node node inspect host2 --json"})
     static final class Inspect extends OfNodes {
         @Mixin
@@ -114,8 +115,10 @@ final class NodeCommand extends CommandGroup {
 
     @Command(
             name = "promote",
-            description =
-                    "Makes managers of workers. An odd number of managers is best: with two, each one's end stops all decisions.",
+            description = {
+                "Promote one or more workers to manager.",
+                "Use an odd number of managers: with two, the swarm loses its quorum if either one fails."
+            },
             footer = {"  overlay-node node promote host2 host3"})
     static final class Promote extends OfNodes {
         @Option(
@@ -137,7 +140,7 @@ final class NodeCommand extends CommandGroup {
     @Command(
             name = "demote",
             description = {
-                "Makes workers of managers.",
+                "Demote one or more managers to worker.",
                 "A former manager knows the root CA's key: run \"swarm ca --rotate\" afterwards to lock it out."
             },
             footer = {"  overlay-node node demote host2"})
@@ -165,7 +168,7 @@ final class NodeCommand extends CommandGroup {
 
     @Command(
             name = "update",
-            description = "Changes the role, availability or labels of nodes.",
+            description = "Update the role, availability or labels of nodes.",
             footer = {
                 "  overlay-node node update --availability drain host2",
                 "  overlay-node node update --label-add rack=7 --label-rm old host2"
@@ -176,16 +179,20 @@ final class NodeCommand extends CommandGroup {
                 description = "Change the role even if the swarm would lose its quorum.")
         private boolean isForced;
 
-        @Option(names = "--availability", paramLabel = "active|pause|drain", description = "Whether it gets tasks.")
+        @Option(
+                names = "--availability",
+                paramLabel = "active|pause|drain",
+                description =
+                        "Set whether tasks are scheduled on the node: active accepts new tasks, pause keeps only the running ones, drain moves them to other nodes.")
         private @Nullable String availability;
 
-        @Option(names = "--role", paramLabel = "worker|manager", description = "What it is in the swarm.")
+        @Option(names = "--role", paramLabel = "worker|manager", description = "Set the node's role.")
         private @Nullable String role;
 
-        @Option(names = "--label-add", paramLabel = "KEY=VALUE", description = "A label that it gets; may be repeated.")
+        @Option(names = "--label-add", paramLabel = "KEY=VALUE", description = "Add or update a label. Repeatable.")
         private Map<String, String> labels = new LinkedHashMap<>();
 
-        @Option(names = "--label-rm", paramLabel = "KEY", description = "A label that it loses; may be repeated.")
+        @Option(names = "--label-rm", paramLabel = "KEY", description = "Remove a label. Repeatable.")
         private List<String> without = new ArrayList<>();
 
         @Override
@@ -207,17 +214,19 @@ final class NodeCommand extends CommandGroup {
     @Command(
             name = "rm",
             description = {
-                "Removes nodes from the swarm: their certificates are refused, the gossip and data path keys are rotated, and their addresses are released.",
+                "Remove one or more nodes from the swarm.",
+                "Their certificates are rejected, the gossip and data path keys are rotated, and their addresses are released.",
                 "A node that has ever been a manager knows the root CA's key: run \"swarm ca --rotate\" afterwards to lock it out."
             },
             footer = {
                 "  overlay-node node rm host3",
-                "  overlay-node node rm --force host3            also if it is up, or a manager"
+                "  overlay-node node rm --force host3    # even if it is up or is a manager"
             })
     static final class Rm extends OfNodes {
         @Option(
                 names = {"-f", "--force"},
-                description = "Also a node that is up, and a manager, even if the swarm would lose its quorum.")
+                description =
+                        "Remove the node even if it is up or is a manager, and even if the swarm would lose its quorum.")
         private boolean isForced;
 
         @Override

@@ -4,7 +4,7 @@ import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code overlay-node} with all its commands. */
+/** The {@code overlay-node} command with all its subcommands. */
 @Command(
         subcommands = {
             RunCommand.class,
@@ -32,10 +32,13 @@ import picocli.CommandLine.Command;
         })
 final class OverlayNodeCommand extends RootCommand {
 
-    /** These commands describe the others. */
+    /** The commands that describe other commands, and therefore need the complete model. */
     private static final Set<Class<?>> NEED_ALL = Set.of(HelpCommand.class, CompletionCommand.class);
 
-    /** Returns as much of the program as the arguments need. To model all commands takes picocli as long as the rest of a node's start. */
+    /**
+     * Returns a command line with only the subcommand that the arguments select, if possible. Building picocli's model
+     * of all commands takes as long as the rest of a node's startup.
+     */
     static CommandLine neededBy(String... arguments) {
         String first = arguments.length == 0 ? "" : arguments[0];
         for (Class<?> command :

@@ -9,15 +9,19 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 
-/** Two streams on a Unix domain socket. */
+/** Connects an input stream and an output stream to a Unix domain socket. */
 final class Pipe {
     private Pipe() {}
 
-    /** Sends one stream, and writes into the other what comes, until the other side ends. Returns how many bytes came. */
+    /**
+     * Copies {@code in} to the socket and the socket to {@code out} until the peer closes the connection. Returns the
+     * number of bytes received.
+     */
     static long join(Path socket, InputStream in, OutputStream out) throws IOException {
         try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             channel.connect(UnixDomainSocketAddress.of(socket));
-            Thread.ofPlatform().daemon().name("standard-input").start(() -> send(in, channel)); // it may never end
+            // A daemon thread, because the input may never end.
+            Thread.ofPlatform().daemon().name("standard-input").start(() -> send(in, channel));
             return Channels.newInputStream(channel).transferTo(out);
         }
     }
@@ -27,7 +31,7 @@ final class Pipe {
             in.transferTo(Channels.newOutputStream(channel));
             channel.shutdownOutput();
         } catch (IOException e) {
-            // the other side has ended, which whoever reads from it notices
+            // The peer has closed the connection, which the reading thread detects too.
         }
     }
 }

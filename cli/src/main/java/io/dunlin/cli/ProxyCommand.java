@@ -6,26 +6,28 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code overlay-node proxy}: a SOCKS proxy into a network. */
+/** {@code overlay-node proxy}: runs a SOCKS proxy into a network. */
 @Command(
         name = "proxy",
-        description =
-                "Lets programs of this host that know SOCKS 5, such as browsers, into a network with its names, until Ctrl-C.",
+        description = {
+            "Run a SOCKS5 proxy into a network.",
+            "Lets local programs, such as browsers, reach workloads and services by name. Runs until Ctrl-C."
+        },
         footer = {
             "  overlay-node proxy --socks 1080",
-            "  curl --proxy socks5h://localhost:1080 http://web/      in another terminal"
+            "  curl --proxy socks5h://localhost:1080 http://web/    # in another terminal"
         })
 final class ProxyCommand extends WayCommand implements Callable<Integer> {
     @Option(
             names = "--socks",
             paramLabel = "[ADDRESS:]PORT",
             required = true,
-            description = "Where to listen on this host. A port alone: for programs of this host. 0: any that is free.")
+            description = "Set the local address to listen on. ADDRESS defaults to loopback; port 0 picks a free port.")
     private String listen = "";
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        lead(listen, null, false, (address, network) -> "socks5h://" + address + " leads into network " + network);
+        lead(listen, null, false, (address, network) -> "socks5h://" + address + " forwards to network " + network);
         return ExitCode.OK;
     }
 }

@@ -15,24 +15,26 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** A command that asks a running node one thing, and prints the answer for people or for scripts. */
+/** The base class of commands that send a request to a running node and print the reply as text or JSON. */
 abstract class Question implements Callable<Integer> {
     @Mixin
-    private NodeChoice choice = new NodeChoice();
+    private NodeChoice nodeOptions = new NodeChoice();
 
-    @Option(names = "--json", description = "Print JSON: the same, for scripts.")
+    @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     /**
-     * What a command prints, in one of three forms.
+     * The output of a command in each of its three formats.
      *
-     * @param objects the same as {@code json}, for {@code --format json}: of a list its elements
-     * @param lines the same for people
-     * @param warnings follow {@code lines}, on standard error
+     * @param json the complete reply, for {@code --json}
+     * @param objects the objects that {@code --format json} prints one per line: the elements of a list, or else the
+     *     reply itself
+     * @param lines the human-readable form
+     * @param warnings the lines to print on standard error after {@code lines}
      */
     record Answer(Object json, List<?> objects, List<String> lines, List<String> warnings) {
         Answer(Object json, List<?> objects, List<String> lines) {
@@ -44,32 +46,34 @@ abstract class Question implements Callable<Integer> {
         }
     }
 
-    /** Returns the option of commands that have {@code --format}. */
+    /** Returns the {@code --format} option, or null if the command does not have it. */
     @Nullable
     FormatOption format() {
         return null;
     }
 
     /**
-     * Looks at what was given, before any node is asked.
+     * Validates the arguments before the node is contacted.
      *
-     * @throws BadInput it cannot be
+     * @throws BadInput if an argument is invalid
      */
     void check() {}
 
     abstract Answer ask(ControlClient node) throws IOException;
 
-    /** Beside the answer, for people. */
+    /** Prints a progress message or a warning on standard error. */
     final void say(String line) {
         spec.commandLine().getErr().println(PrintableText.of(line));
     }
 
-    /** Whether to ask once more; may wait first. */
+    /** Returns whether to send the request again. May block until it is time to do so. */
     boolean repeats(PrintWriter out) {
         return false;
     }
 
-    /** Lets time pass before a command asks again. Returns false if it is to end instead. */
+    /**
+     * Sleeps between two requests. Returns false if the thread is interrupted, in which case the command should exit.
+     */
     static boolean pause(Duration time) {
         try {
             Thread.sleep(time);
@@ -85,7 +89,7 @@ abstract class Question implements Callable<Integer> {
         FormatOption option = format();
         FormatOption.Format format = option == null ? null : option.given();
         if (json && format != null) {
-            throw new BadInput("both --json and --format " + format + " are given: keep one");
+            throw new BadInput("--json and --format " + format + " cannot be combined: use only one");
         }
         check();
         PrintWriter out = spec.commandLine().getOut();
@@ -95,13 +99,13 @@ abstract class Question implements Callable<Integer> {
         return exitCode();
     }
 
-    /** Returns the exit code of a command that has printed its answer. */
+    /** Returns the exit code to use after the output has been printed. */
     int exitCode() {
         return ExitCode.OK;
     }
 
     private void print(PrintWriter out, FormatOption.@Nullable Format format) throws IOException {
-        try (var node = ControlClient.connect(choice.socket())) {
+        try (var node = ControlClient.connect(nodeOptions.socket())) {
             Answer answer = ask(node);
             if (json) {
                 out.println(JsonText.indented(answer.json()));

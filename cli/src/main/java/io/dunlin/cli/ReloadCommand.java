@@ -9,30 +9,33 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code overlay-node reload}: brings a running node to what its file says now. */
+/** {@code overlay-node reload}: reconciles a running node with its configuration file. */
 @Command(
         name = "reload",
-        description =
-                "Has a running node read its file again: networks, endpoints, remotes and services that the file wants no more are taken down,"
-                        + " new ones are put up, and all others stay up with their connections. A file that is wrong changes nothing. SIGHUP"
-                        + " does the same. What commands made stays.",
+        description = {
+            "Reload a node's configuration file.",
+            "Creates the networks, endpoints, remotes and services that were added to the file, and removes those that were deleted from it."
+                    + " Everything else keeps running with its connections, including objects created by command. An invalid file changes nothing."
+                    + " SIGHUP has the same effect."
+        },
         footer = {
-            "  overlay-node reload --check              what would change",
+            "  overlay-node reload --check    # dry run",
             "  overlay-node reload",
             "  overlay-node reload --json | jq .waiting"
         })
 final class ReloadCommand extends Question {
-    @Option(names = "--check", description = "Say what would change, and change nothing.")
+    @Option(names = "--check", description = "Show what would change without applying it.")
     private boolean check;
 
     @Override
     Answer ask(ControlClient node) throws IOException {
         ReloadReply reply = node.sendAndWait(
                 new Reload(check),
-                () -> say("the node is still at it (Ctrl-C ends this command and not what the node does)"));
+                () -> say(
+                        "waiting for the node to finish reloading (Ctrl-C stops waiting but does not cancel the request)"));
         var lines = new ArrayList<>(reply.lines());
         if (check) {
-            lines.addFirst("with \"overlay-node reload\":");
+            lines.addFirst("dry run of \"overlay-node reload\":");
         }
         return new Answer(reply, List.copyOf(lines));
     }

@@ -1,18 +1,18 @@
 package io.dunlin.cli;
 
-/** A man page in the language of man(7), written from its beginning to its end. */
+/** Builds a man page in man(7) markup, from top to bottom. */
 final class Roff {
     private final StringBuilder text = new StringBuilder();
 
     /**
-     * Begins a page.
+     * Starts a page.
      *
-     * @param section of the manual, such as 1
-     * @param source what the page belongs to, and its version
+     * @param section the manual section, such as 1
+     * @param source the name and version of the software that the page documents
      */
     Roff(String name, String section, String source) {
         text.append(".TH \"%s\" %s \"\" \"%s\"\n".formatted(escaped(name), section, escaped(source)));
-        text.append(".nh\n.ad l\n"); // words such as options are looked for as they are typed
+        text.append(".nh\n.ad l\n"); // Disables hyphenation and justification, so that options can be searched for.
     }
 
     Roff section(String title) {
@@ -20,19 +20,19 @@ final class Roff {
         return this;
     }
 
-    /** Adds text that is wrapped to the reader's width. */
+    /** Adds text that is wrapped to the terminal's width. */
     Roff line(String line) {
         text.append(escaped(line)).append('\n');
         return this;
     }
 
-    /** Adds a word, and what is to be known of it below, moved in. */
+    /** Adds a term with an indented explanation below it. */
     Roff item(String word, String explanation) {
         text.append(".TP\n\\fB").append(escaped(word)).append("\\fR\n");
         return line(explanation);
     }
 
-    /** Adds lines that stay as they are, such as examples. */
+    /** Adds preformatted lines, such as examples. */
     Roff verbatim(String lines) {
         text.append(".nf\n");
         lines.stripTrailing().lines().forEach(this::line);
@@ -40,7 +40,10 @@ final class Roff {
         return this;
     }
 
-    /** A backslash begins a command of roff, and so does a dot or an apostrophe at the beginning of a line. A bare hyphen becomes a typographic one, which no shell takes. */
+    /**
+     * Escapes text for roff. A backslash starts an escape sequence, and a dot or an apostrophe at the start of a line
+     * starts a request. An unescaped hyphen is rendered as a typographic hyphen, which shells do not accept.
+     */
     private static String escaped(String line) {
         String text = line.replace("\\", "\\e")
                 .replace("-", "\\-")

@@ -4,10 +4,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** {@code overlay-node} without its commands: help, version, and what every command inherits. */
+/**
+ * The {@code overlay-node} command without its subcommands. Defines the help layout, the version and the options that
+ * every command inherits.
+ */
 @Command(
         name = "overlay-node",
-        description = "Runs and inspects nodes of an overlay network that lives in user space (VXLAN over UDP).",
+        description = "Run and manage nodes of a user-space overlay network (VXLAN over UDP).",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         versionProvider = Version.class,
@@ -15,22 +18,22 @@ import picocli.CommandLine.ScopeType;
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:all went well",
-            "1:a failure while running: one line on standard error",
-            "2:bad input, or something is missing: one line on standard error says what to do",
-            "128+N:ended by signal N"
+            "0:Success.",
+            "1:Runtime failure, reported in one line on standard error.",
+            "2:Invalid input or a missing prerequisite, reported in one line on standard error.",
+            "128+N:Terminated by signal N."
         },
         optionListHeading = "%nOptions:%n",
         commandListHeading = "%nCommands:%n",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  overlay-node demo                        see it work, on this machine",
-            "  overlay-node run --config node.yaml      run a node",
-            "  overlay-node help COMMAND                more about a command"
+            "  overlay-node demo                      # run a demo swarm on this machine",
+            "  overlay-node run --config node.yaml    # run a node",
+            "  overlay-node help COMMAND              # help for a command"
         })
 class RootCommand extends CommandGroup {
-    // Last in the help, wherever picocli would inherit it to.
-    @Option(names = "--debug", order = 1, scope = ScopeType.INHERIT, description = "Print stack traces of failures.")
+    // The explicit order lists this option last in the help of every command that inherits it.
+    @Option(names = "--debug", order = 1, scope = ScopeType.INHERIT, description = "Print a stack trace on failure.")
     private boolean debug;
 
     boolean debug() {

@@ -47,17 +47,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node run}: a node as a file describes it, until a signal ends it. */
+/** {@code overlay-node run}: runs a node until a signal stops it. */
 @Command(
         name = "run",
-        description =
-                "Runs a node as a file describes it, until SIGTERM or SIGINT (Ctrl-C). The whole file is checked before anything on"
-                        + " the system is touched; a start that fails leaves nothing behind.",
+        description = {
+            "Run a node.",
+            "Runs until SIGTERM or SIGINT (Ctrl-C). The whole configuration file is validated before the system is changed, and a failed start is"
+                    + " cleaned up."
+        },
         footer = {"  overlay-node run --config node.yaml", "  overlay-node run --config node.yaml --check && echo fine"
         },
         modelTransformer = RunCommand.WithNodeYaml.class)
 final class RunCommand implements Callable<Integer> {
-    /** Shows the reference of a node's file below the examples. */
+    /** Appends the configuration file reference to the examples in the help. */
     static final class WithNodeYaml implements IModelTransformer {
         @Override
         public CommandSpec transform(CommandSpec command) {
@@ -70,37 +72,44 @@ final class RunCommand implements Callable<Integer> {
                     .forEach(footer::add);
             footer.add("");
             footer.add(
-                    "\"node NAME is ready\" is printed when the node carries packets, \"node NAME is warm\" when it does so at"
+                    "The command prints \"node NAME is ready\" when the node forwards packets, and \"node NAME is warm\" when it has reached"
                             + " full speed.");
             command.usageMessage().footer(footer.toArray(String[]::new));
             return command;
         }
     }
 
-    /** Stands for the address of an interface when only the file is checked, perhaps on another host (RFC 5737). */
+    /**
+     * A documentation address (RFC 5737) that replaces an interface's address under {@code --check}, which may run on
+     * another host.
+     */
     private static final IpAddress SOME_ADDRESS = IpAddress.parse("192.0.2.1");
 
-    /** A service manager starts nothing that comes behind the node before that is ready, and ends what takes too long: an endpoint may wait for its address for ever. */
+    /**
+     * The maximum time before readiness is reported to the service manager. An endpoint may wait for its address
+     * indefinitely, but the service manager delays dependent units until the node is ready, and kills a service that
+     * starts too slowly.
+     */
     private static final Duration LONGEST_START = Duration.ofSeconds(30);
 
     @Option(
             names = {"-c", "--config"},
             paramLabel = "FILE",
             description =
-                    "The node's file (YAML, see below). Not needed for a node that is to be part of a swarm; one with comments alone is as none.")
+                    "Read the configuration from FILE (YAML, see below). Optional for a swarm node. A file with only comments counts as no file.")
     private @Nullable Path config;
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "The name of a node without a file. Default: the host's.")
+            description = "Set the node name if there is no configuration file. Default: the host name.")
     private @Nullable String name;
 
     @Option(
             names = "--state",
             paramLabel = "DIRECTORY",
             description =
-                    "Where the node keeps what it knows of its swarm. Default: /var/lib/dunlin/NAME for root, else"
+                    "Set the directory for the node's swarm state. Default: /var/lib/dunlin/NAME for root, otherwise"
                             + " $${XDG_STATE_HOME:-~/.local/state}/dunlin/NAME.")
     private @Nullable Path state;
 
@@ -111,7 +120,7 @@ final class RunCommand implements Callable<Integer> {
             names = "--dns",
             paramLabel = "ADDRESS[:PORT]",
             description =
-                    "A server to ask for names that no network knows, in place of those in the file; may be repeated.")
+                    "Set an upstream DNS server for external names, overriding the configuration file. Repeatable.")
     private List<String> dns = List.of();
 
     @Option(
@@ -120,8 +129,8 @@ final class RunCommand implements Callable<Integer> {
             fallbackValue = "/run",
             paramLabel = "DIRECTORY",
             description =
-                    "Serve Docker's daemon as its network driver \"dunlin\", and run the images of a swarm's services: by Docker, or else by Podman."
-                            + " DIRECTORY has docker.sock or podman/podman.sock, if that is not /run.")
+                    "Serve the \"dunlin\" network driver for Docker, and run the containers of swarm services with Docker or else Podman."
+                            + " DIRECTORY contains docker.sock or podman/podman.sock. Default: /run.")
     private @Nullable Path docker;
 
     @Mixin
@@ -131,35 +140,34 @@ final class RunCommand implements Callable<Integer> {
             names = "--metrics",
             paramLabel = "ADDRESS:PORT",
             description =
-                    "Where scrapers such as Prometheus read /metrics; a port alone: on the loopback. In place of the"
-                            + " file's.")
+                    "Serve Prometheus metrics at /metrics on this address, overriding the configuration file. A port without an address listens on loopback.")
     private @Nullable String metrics;
 
     @Option(
             names = "--ui",
             paramLabel = "ADDRESS:PORT",
             description =
-                    "Where browsers see a page about the node, which changes nothing; a port alone: on the loopback."
-                            + " In place of the file's.")
+                    "Serve the read-only web UI on this address, overriding the configuration file. A port without an address listens on loopback.")
     private @Nullable String ui;
 
-    @Option(names = "--check", description = "Check the file and do nothing else.")
+    @Option(names = "--check", description = "Validate the configuration file and exit.")
     private boolean check;
 
     @Option(
             names = "--watch",
-            description = "Read the file again whenever it has changed, as \"overlay-node reload\" and SIGHUP do.")
+            description =
+                    "Reload the configuration file whenever it changes, as \"overlay-node reload\" and SIGHUP do.")
     private boolean watch;
 
     @Option(
             names = "--unsafe-show-keys",
             description =
-                    "Let \"overlay-node keys wireshark\" print the keys of encrypted networks: whoever may use the control socket can"
-                            + " then read the traffic. To look for a fault, not to run with.")
+                    "Allow \"overlay-node keys wireshark\" to print the keys of encrypted networks. Anyone with access to the control socket can"
+                            + " then decrypt the traffic, so use this only for debugging.")
     private boolean unsafeShowKeys;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     private void note(String note) {
@@ -170,7 +178,8 @@ final class RunCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         var out = spec.commandLine().getOut();
         if (config == null && (check || watch)) {
-            throw new BadInput((check ? "--check" : "--watch") + " looks at a file: name it with --config");
+            throw new BadInput(
+                    (check ? "--check" : "--watch") + " requires a configuration file: set it with --config");
         }
         if (check) {
             out.println(config + ": " + check());
@@ -187,8 +196,7 @@ final class RunCommand implements Callable<Integer> {
         WatchPorts ports = watchPorts(plan);
         FileWatch changes = watch && config != null ? new FileWatch(config) : null;
         var stopped = new CountDownLatch(1);
-        // A signal runs this, also while the node waits for something; the JVM then ends with 128 + the signal's
-        // number.
+        // The hook runs on a signal, even during startup; the JVM then exits with 128 plus the signal number.
         var onSignal = new Thread(() -> {
             supervisor.stopping();
             try {
@@ -204,7 +212,8 @@ final class RunCommand implements Callable<Integer> {
             host.open(ports);
             Optional<NodeSupervisor> node = host.start(plan);
             if (!HangUp.takeFor(() -> supervisor.reload(() -> host.reload("SIGHUP")))) {
-                out.println("SIGHUP ends the node: overlay-node reload has it read its file again");
+                out.println(
+                        "cannot handle SIGHUP, so it stops the node: use \"overlay-node reload\" to reload the configuration");
             }
             if (changes != null) {
                 changes.start(() -> host.reload(config + " has changed"));
@@ -215,7 +224,7 @@ final class RunCommand implements Callable<Integer> {
                 node.get().awaitReady();
                 host.warmUp(node.get());
             } else {
-                supervisor.ready(); // to be asked into a swarm
+                supervisor.ready(); // The node is ready for "swarm init" or "swarm join".
             }
         } catch (Exception e) {
             abandon(host, onSignal, changes);
@@ -230,7 +239,7 @@ final class RunCommand implements Callable<Integer> {
         try {
             Runtime.getRuntime().removeShutdownHook(onSignal);
         } catch (IllegalStateException _) {
-            return; // a signal has ended the start, and the hook is cleaning up
+            return; // A signal interrupted the start, and the shutdown hook is cleaning up.
         }
         try {
             if (changes != null) {
@@ -242,7 +251,10 @@ final class RunCommand implements Callable<Integer> {
         }
     }
 
-    /** Makes the checks of a start without changing anything, and returns the verdict. Addresses, ports and namespaces may still appear by then. */
+    /**
+     * Runs the startup checks without changing anything, and returns the message to print. Addresses, ports and
+     * namespaces need not exist yet.
+     */
     private String check() {
         Optional<NodePlan> plan = file(_ -> {}).map(_ -> plan(_ -> SOME_ADDRESS));
         checkOptions(plan);
@@ -255,8 +267,8 @@ final class RunCommand implements Callable<Integer> {
             });
             each.notes().forEach(this::note);
         });
-        return plan.map(each -> "node " + each.node().name() + " is well described")
-                .orElse("nothing but comments: the node waits for a swarm");
+        return plan.map(each -> "the configuration of node " + each.node().name() + " is valid")
+                .orElse("the file has only comments: the node will wait to join a swarm");
     }
 
     /** Checks the options that would otherwise be read only once the node has started, or has joined a swarm. */
@@ -297,14 +309,17 @@ final class RunCommand implements Callable<Integer> {
         return NodeFile.isCommentAlone(Objects.requireNonNull(config));
     }
 
-    /** Reads the node's file, as often as it is asked; empty: there is none, or one with comments alone. */
+    /**
+     * Returns a supplier that reads the configuration file on each call, or empty if there is no file or it has only
+     * comments.
+     */
     private Optional<Supplier<NodePlan>> file(Consumer<String> steps) {
         if (config != null && !isCommentAlone()) {
             return Optional.of(() -> plan(device -> HostAddress.ofInterface(device, Thread::sleep, steps)));
         }
         if (pools.areGiven()) {
             throw new BadInput(
-                    "--default-addr-pool goes with --config, and a file that describes a node: a swarm gets its pools from \"swarm init\"");
+                    "--default-addr-pool requires --config with a file that defines a node: for a swarm, set the pools with \"swarm init\"");
         }
         return Optional.empty();
     }
@@ -323,7 +338,7 @@ final class RunCommand implements Callable<Integer> {
                 steps);
     }
 
-    /** Returns the name of a node without a file: the host's, unless {@code --name} gives one. */
+    /** Returns the name of a node without a configuration file: the value of {@code --name}, or else the host name. */
     private String name() {
         if (name != null) {
             try {
@@ -340,23 +355,23 @@ final class RunCommand implements Callable<Integer> {
         return plan.control().orElseGet(() -> ControlPath.of(plan.node().name(), System.getenv()));
     }
 
-    /** What the file says, but for what is given here. */
+    /** Reads the configuration file and applies the command-line overrides. */
     NodePlan plan() {
         return withGiven(withPools(NodeFile.read(Objects.requireNonNull(config))));
     }
 
-    /** The same, with a way to find the address of an interface that it names. */
+    /** Like {@link #plan()}, but resolves interface names to addresses with the given function. */
     private NodePlan plan(Function<String, IpAddress> interfaces) {
         return withGiven(withPools(NodeFile.read(Objects.requireNonNull(config), interfaces)));
     }
 
-    /** Adds what is given here and holds for a node without a file as well. */
+    /** Applies the overrides that also affect a node without a configuration file. */
     private NodePlan withGiven(NodePlan plan) {
         NodePlan served = withServers(plan);
         return docker == null ? served : served.docker(docker.toAbsolutePath());
     }
 
-    /** Servers that are given here take the place of those in the file. */
+    /** Replaces the configured upstream DNS servers with those of {@code --dns}, if any. */
     private NodePlan withServers(NodePlan plan) {
         if (dns.isEmpty()) {
             return plan;
@@ -371,7 +386,7 @@ final class RunCommand implements Callable<Integer> {
         }
     }
 
-    /** Ranges that are given here take the place of those in the file. */
+    /** Replaces the configured address pools with those of the command line, if any. */
     private NodePlan withPools(NodePlan plan) {
         if (!pools.areGiven()) {
             return plan;
@@ -385,7 +400,7 @@ final class RunCommand implements Callable<Integer> {
                     inFile.ranges().policy(),
                     inFile.ranges().quarantine())));
         } catch (IllegalArgumentException e) {
-            throw new BadInput(e.getMessage() == null ? "address pools" : e.getMessage(), e);
+            throw new BadInput(e.getMessage() == null ? "invalid address pools" : e.getMessage(), e);
         }
     }
 }

@@ -22,11 +22,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code overlay-node secret}: passwords and keys for the tasks of a swarm. */
+/** {@code overlay-node secret}: manages the passwords and keys that a swarm gives to its tasks. */
 @Command(
         name = "secret",
-        description =
-                "Makes, shows and removes the secrets of a swarm, on a manager. Managers keep them encrypted, and tasks get them as files in /run/secrets.",
+        description = {
+            "Manage swarm secrets.",
+            "Run these commands on a manager. Managers store secrets encrypted, and tasks receive them as files in /run/secrets."
+        },
         subcommands = {
             SecretCommand.Create.class,
             SecretCommand.Ls.class,
@@ -41,8 +43,10 @@ import picocli.CommandLine.Parameters;
 final class SecretCommand extends CommandGroup {
     @Command(
             name = "create",
-            description =
-                    "Makes a secret of a file, byte for byte, and prints its id. It cannot be changed or read back.",
+            description = {
+                "Create a secret from a file or standard input.",
+                "Stores the content byte for byte and prints the secret's ID. A secret cannot be changed or read back."
+            },
             footer = {
                 "  overlay-node secret create site.key /etc/ssl/private/site.key",
                 "  overlay-node secret create db-password - < password.txt"
@@ -51,10 +55,13 @@ final class SecretCommand extends CommandGroup {
         @Parameters(
                 index = "0",
                 paramLabel = "SECRET",
-                description = "Its name: letters, digits, dots, underscores and hyphens.")
+                description = "The secret name: letters, digits, dots, underscores and hyphens.")
         private String name = "";
 
-        @Parameters(index = "1", paramLabel = "FILE", description = "Its content, up to 32 KiB; -: standard input.")
+        @Parameters(
+                index = "1",
+                paramLabel = "FILE",
+                description = "The file with the content, up to 32 KiB, or - for standard input.")
         private String file = "";
 
         private byte[] content = {};
@@ -70,7 +77,7 @@ final class SecretCommand extends CommandGroup {
             }
             if (content.length == 0 || content.length > SwarmSecret.MOST_BYTES) {
                 throw new BadInput(source + (content.length == 0 ? " is empty" : " is too long")
-                        + ": a secret has 1 to " + SwarmSecret.MOST_BYTES + " bytes");
+                        + ": a secret must have 1 to " + SwarmSecret.MOST_BYTES + " bytes");
             }
         }
 
@@ -84,7 +91,7 @@ final class SecretCommand extends CommandGroup {
 
     @Command(
             name = "ls",
-            description = "Shows the swarm's secrets, one a line.",
+            description = "List secrets.",
             footer = {"  overlay-node secret ls", "  overlay-node secret ls --quiet"})
     static final class Ls extends ListQuestion {
         @Override
@@ -94,9 +101,9 @@ final class SecretCommand extends CommandGroup {
         }
     }
 
-    /** A command about one or several secrets. */
+    /** The base class of commands that take one or more secrets. */
     abstract static class OfSecrets extends Question {
-        @Parameters(paramLabel = "SECRET", arity = "1..*", description = "Names or ids of secrets.")
+        @Parameters(paramLabel = "SECRET", arity = "1..*", description = "Secret names or IDs.")
         private List<String> secrets = new ArrayList<>();
 
         final SecretsReply askEach(ControlClient node, Function<String, Request<SecretsReply>> request)
@@ -111,7 +118,7 @@ final class SecretCommand extends CommandGroup {
 
     @Command(
             name = "inspect",
-            description = "Shows secrets, without their content.",
+            description = {"Show details of one or more secrets.", "The content is never shown."},
             footer = {"  overlay-node secret inspect db-password --json"})
     static final class Inspect extends OfSecrets {
         @Mixin
@@ -131,12 +138,12 @@ final class SecretCommand extends CommandGroup {
 
     @Command(
             name = "rm",
-            description = "Removes secrets that no service uses.",
+            description = {"Remove one or more secrets.", "A secret that a service uses cannot be removed."},
             footer = {"  overlay-node secret rm db-password"})
     static final class Rm extends OfSecrets {
         @Override
         Answer ask(ControlClient node) throws IOException {
-            var _ = askEach(node, ListSecrets::new); // a mistyped name removes none of the others
+            var _ = askEach(node, ListSecrets::new); // Looks up all names first, so that a typo removes nothing.
             SecretsReply removed = askEach(node, RemoveSecret::new);
             return new Answer(
                     removed,

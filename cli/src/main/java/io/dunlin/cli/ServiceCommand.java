@@ -33,12 +33,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node service}: one name and address for several endpoints. */
+/**
+ * {@code overlay-node service}: manages services, which balance connections to one name and address across several
+ * endpoints.
+ */
 @Command(
         name = "service",
-        description =
-                "Makes, shows and removes services: one name and one virtual IP for several endpoints, on whichever nodes they are. A swarm also"
-                        + " runs them: programs, or images of containers. Otherwise an endpoint says which service it stands behind.",
+        description = {
+            "Manage services.",
+            "A service has a DNS name and a virtual IP, and balances connections across backends on any node. A swarm can run the backends as"
+                    + " tasks, from a container image or a host program. Otherwise, add backends with \"endpoint attach --service\"."
+        },
         subcommands = {
             ServiceCommand.Create.class,
             ServiceUpdateCommand.class,
@@ -55,14 +60,14 @@ import picocli.CommandLine.Spec;
         footer = {
             "  overlay-node service create web --port 80:8080",
             "  overlay-node service create --name web --replicas 3 --publish 8080:80 nginx",
-            "  overlay-node service ls                  services that the running node knows",
-            "  overlay-node service drain web web.2     no new connections for one backend"
+            "  overlay-node service ls",
+            "  overlay-node service drain web web.2    # no new connections to backend web.2"
         })
 final class ServiceCommand extends CommandGroup {
-    /** A question about one service that is there. */
+    /** The base class of commands that act on one existing service. */
     abstract static class OfService extends NetworkQuestion {
-        @Parameters(index = "0", paramLabel = "SERVICE", description = "The service's name.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @Parameters(index = "0", paramLabel = "SERVICE", description = "The service name.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String service;
 
         final String service() {
@@ -72,15 +77,17 @@ final class ServiceCommand extends CommandGroup {
 
     @Command(
             name = "create",
-            description =
-                    "Makes a service. In a swarm it can run: an image, or after -- a program of the hosts. Outside of one the node joins in telling of"
-                            + " it where another node has made the same, for as long as a node that was asked for it runs.",
+            description = {
+                "Create a service.",
+                "In a swarm, the service can run a container image, or a host program given after --. Without a swarm, several nodes can create"
+                        + " the same service, and it exists as long as one of them is running."
+            },
             footer = {
                 "  overlay-node service create --name web --replicas 3 --publish 8080:80 nginx",
                 "  overlay-node service create --name api --replicas 3 --publish 8081:8080 -- ./api --port 8080",
                 "  overlay-node service create web --port 80:8080",
                 "  overlay-node service create dns --port 53/udp --port 53 --vip 10.0.0.53",
-                "  overlay-node service create web --publish 8080:80    port 8080 of all hosts leads to it",
+                "  overlay-node service create web --publish 8080:80    # host port 8080 to port 80",
                 "  overlay-node service create api --health tcp:8080 --health-interval 1s --health-timeout 0.2s",
                 "  overlay-node service create peers --mode dnsrr --network backend --json"
             })
@@ -89,11 +96,14 @@ final class ServiceCommand extends CommandGroup {
                 arity = "0..*",
                 paramLabel = "SERVICE | IMAGE [ARGUMENT...]",
                 description =
-                        "Its name: letters, digits, dots, underscores and hyphens. After --name: the image that it runs, with arguments after --."
-                                + " A program with its arguments stands after -- alone.")
+                        "The service name: letters, digits, dots, underscores and hyphens. With --name, the image to run instead, with its arguments after --."
+                                + " To run a host program, omit the image and put the program and its arguments after --.")
         private List<String> words = new ArrayList<>();
 
-        @Option(names = "--name", paramLabel = "SERVICE", description = "The name of a service that runs something.")
+        @Option(
+                names = "--name",
+                paramLabel = "SERVICE",
+                description = "Set the name of a service that runs an image or a program.")
         private @Nullable String name;
 
         @Mixin
@@ -102,117 +112,115 @@ final class ServiceCommand extends CommandGroup {
         @Option(
                 names = {"--env", "-e"},
                 paramLabel = "NAME=VALUE",
-                description = "A variable for its tasks; several times for several.")
+                description = "Set an environment variable in the tasks. Repeatable.")
         private List<String> environment = new ArrayList<>();
 
         @Option(
                 names = "--mount",
                 paramLabel = "/HOST:/INSIDE[:ro]",
-                description = "A directory of the hosts that an image sees; several times for several.")
+                description = "Bind-mount a host directory into the containers. Repeatable.")
         private List<String> mounts = new ArrayList<>();
 
         @Option(
                 names = "--secret",
                 paramLabel = "SECRET",
                 description =
-                        "A secret that its tasks find in /run/secrets: NAME, or source=NAME,target=FILE,uid=0,gid=0,mode=0400; several times for several.")
+                        "Give the tasks a secret in /run/secrets, as NAME or source=NAME,target=FILE,uid=0,gid=0,mode=0400. Repeatable.")
         private List<String> secrets = new ArrayList<>();
 
         @Option(
                 names = "--constraint",
                 paramLabel = "CONDITION",
                 description =
-                        "Nodes that its tasks run on: node.role==worker, node.hostname!=host1, node.labels.zone==a;"
-                                + " several times for several.")
+                        "Add a placement constraint, such as node.role==worker, node.hostname!=host1 or node.labels.zone==a. Repeatable.")
         private List<String> constraints = new ArrayList<>();
 
         @Option(
                 names = "--placement-pref",
                 paramLabel = "spread=KEY",
-                description = "Spread tasks over the values of this first: spread=node.labels.zone.")
+                description = "Spread tasks evenly over the values of a node label, such as spread=node.labels.zone.")
         private List<String> preferences = new ArrayList<>();
 
         @Spec
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private CommandSpec spec;
 
         @Option(
                 names = "--port",
                 paramLabel = "PORT[:TARGET][/udp]",
                 description =
-                        "A port it offers, and the one backends listen on; several times for several. Default: all.")
+                        "Expose PORT on the virtual IP and forward it to port TARGET of the backends. Repeatable. Default: all ports.")
         private List<String> ports = new ArrayList<>();
 
         @Option(
                 names = {"-p", "--publish"},
                 paramLabel = "PORT",
-                description = "A port of the hosts that leads to one it offers: 8080:80, 192.0.2.1:8080:80, or"
-                        + " published=8080,target=80,protocol=tcp,mode=ingress; several times for several."
-                        + " In a swarm all nodes have it, else the one that is asked.")
+                description =
+                        "Publish a service port on the hosts, as 8080:80, 192.0.2.1:8080:80 or published=8080,target=80,protocol=tcp,mode=ingress."
+                                + " A swarm publishes it on every node (ingress routing mesh); otherwise only this node does. Repeatable.")
         private List<String> published = new ArrayList<>();
 
         @Option(
                 names = "--vip",
                 paramLabel = "ADDRESS",
-                description = "Its virtual IP; a second one of the other IP version. Default: one of each subnet.")
+                description =
+                        "Set the virtual IP. Repeat for the other IP version. Default: one address from each subnet.")
         private List<String> vips = new ArrayList<>();
 
         @Option(
                 names = "--endpoint-mode",
                 paramLabel = "vip|dnsrr",
-                description = "vip, or dnsrr: its name leads to the backends themselves. Default: vip.")
+                description =
+                        "Set whether the service name resolves to a virtual IP (vip) or to the backends (dnsrr, DNS round-robin). Default: vip.")
         private @Nullable String endpointMode;
 
         @Option(
                 names = "--mode",
                 paramLabel = "replicated|global",
                 description =
-                        "global: one task runs on every node. Default: replicated. The modes of endpoints are taken here"
-                                + " as well.")
+                        "Set the service mode. global runs one task on every node. Also accepts the values of --endpoint-mode. Default: replicated.")
         private @Nullable String mode;
 
         @Option(
                 names = "--strategy",
                 paramLabel = "round-robin|least-flows|client-hash",
                 defaultValue = "round-robin",
-                description =
-                        "Which backend a new connection goes to: round-robin, least-flows or client-hash. Default: ${DEFAULT-VALUE}.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+                description = "Set the load-balancing strategy for new connections. Default: ${DEFAULT-VALUE}.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String strategy;
 
-        @Option(
-                names = "--prefer-local",
-                description = "A connection stays on the client's node where a healthy backend is there.")
+        @Option(names = "--prefer-local", description = "Prefer healthy backends on the client's node.")
         private boolean prefersLocal;
 
         @Option(
                 names = "--health",
                 paramLabel = "tcp:PORT|udp:PORT",
-                description = "Backends get connections as long as they accept one there, or send a datagram back.")
+                description =
+                        "Enable a health check. A backend is healthy if it accepts a TCP connection or replies to a UDP datagram on this port.")
         private @Nullable String health;
 
         @Option(
                 names = "--health-interval",
                 paramLabel = "TIME",
-                description = "From one question to the next, like 0.5s, 5s, 1m. Default: 5s.")
+                description = "Set the time between health checks, such as 0.5s, 5s or 1m. Default: 5s.")
         private @Nullable String interval;
 
         @Option(
                 names = "--health-timeout",
                 paramLabel = "TIME",
-                description = "For an answer. Default: 2s, or the interval if that is shorter.")
+                description = "Set the timeout of a health check. Default: 2s, or the interval if that is shorter.")
         private @Nullable String timeout;
 
         @Option(
                 names = "--health-retries",
                 paramLabel = "COUNT",
-                description = "Questions in a row without an answer that make it unhealthy. Default: 3.")
+                description = "Set the number of consecutive failed checks that make a backend unhealthy. Default: 3.")
         private @Nullable Integer retries;
 
-        @SuppressWarnings("NullAway.Init") // check() sets it
+        @SuppressWarnings("NullAway.Init") // set during validation
         private ServiceSpec asked;
 
-        /** Null: nothing is to run. */
+        /** The tasks to run, or null if the service runs none. */
         private @Nullable TaskChange running;
 
         @Override
@@ -258,17 +266,17 @@ final class ServiceCommand extends CommandGroup {
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            return answer(node.sendAndWait(
-                    CreateService.of(network(), asked, PublishedChange.parse(published), running),
-                    () -> say(
-                            "the node is still making it: it waits for the network's owner, as long as its pools' patience is"
-                                    + " (Ctrl-C ends this command and not what the node does)")));
+            return answer(
+                    node.sendAndWait(
+                            CreateService.of(network(), asked, PublishedChange.parse(published), running),
+                            () -> say(
+                                    "waiting for the node that owns the network, for up to pools.patience (Ctrl-C stops waiting but does not cancel the request)")));
         }
     }
 
     @Command(
             name = "ls",
-            description = "Shows the services of all networks of a running node, one a line.",
+            description = "List services in all networks.",
             footer = {"  overlay-node service ls", "  overlay-node service ls --node host1 --json | jq .services[].vips"
             })
     static final class Ls extends ListQuestion {
@@ -285,8 +293,10 @@ final class ServiceCommand extends CommandGroup {
 
     @Command(
             name = "inspect",
-            description =
-                    "Shows all of a service: who tells of it, its backends, their state, and how many connections of this node each has.",
+            description = {
+                "Show details of a service.",
+                "Shows the nodes that announce the service, and each backend with its state and its number of connections from this node."
+            },
             footer = {"  overlay-node service inspect web", "  overlay-node service inspect web --json"})
     static final class Inspect extends OfService {
         @Mixin
@@ -305,8 +315,11 @@ final class ServiceCommand extends CommandGroup {
 
     @Command(
             name = "rm",
-            description =
-                    "The running node tells of a service no more. Unless another node does, its virtual IP is free and its connections end.",
+            description = {
+                "Remove a service.",
+                "Without a swarm, this node stops announcing the service. When no node announces it, its virtual IP is released and its connections"
+                        + " are closed."
+            },
             footer = {"  overlay-node service rm web", "  overlay-node service rm web --network backend --json"})
     static final class Rm extends OfService {
         @Override
@@ -320,27 +333,33 @@ final class ServiceCommand extends CommandGroup {
 
     @Command(
             name = "drain",
-            description =
-                    "A backend of the running node gets no new connections; those it has go on until --within is over, and are then reset."
-                            + " \"service inspect\" shows how many are left.",
+            description = {
+                "Stop sending new connections to a backend.",
+                "The backend must be on this node. Existing connections continue until --within expires, and are then reset. \"service inspect\""
+                        + " shows how many remain."
+            },
             footer = {
                 "  overlay-node service drain web web.2 --within 5m",
-                "  overlay-node service drain web web.2 --resume    it gets connections again"
+                "  overlay-node service drain web web.2 --resume    # stop draining"
             })
     static final class Drain extends OfService {
         private static final Duration MOST = Duration.ofHours(24);
 
-        @Parameters(index = "1", paramLabel = "BACKEND", description = "The endpoint's name, on the running node.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @Parameters(
+                index = "1",
+                paramLabel = "BACKEND",
+                description = "The name of the backend's endpoint on this node.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String backend;
 
         @Option(
                 names = "--within",
                 paramLabel = "TIME",
-                description = "What is left then is reset: like 30s, 10m, 2h, up to 24h. Default: 10m.")
+                description =
+                        "Set the time after which remaining connections are reset, such as 30s, 10m or 2h, up to 24h. Default: 10m.")
         private @Nullable String within;
 
-        @Option(names = "--resume", description = "The opposite: it gets new connections again.")
+        @Option(names = "--resume", description = "Stop draining, and send new connections to the backend again.")
         private boolean resume;
 
         private Duration time = Duration.ofMinutes(10);
@@ -351,12 +370,11 @@ final class ServiceCommand extends CommandGroup {
                 return;
             }
             if (resume) {
-                throw new BadInput(
-                        "both --within " + within + " and --resume are given: leave out the one or the other");
+                throw new BadInput("--within " + within + " and --resume cannot be combined: use only one");
             }
             time = time("--within", within);
             if (time.isNegative() || time.compareTo(MOST) > 0) {
-                throw new BadInput("--within " + within + ": allowed are 0s to 24h");
+                throw new BadInput("invalid --within " + within + ": expected 0s to 24h");
             }
         }
 

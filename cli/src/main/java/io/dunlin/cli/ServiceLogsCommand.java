@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code overlay-node service logs}: what the tasks of a service print, on all nodes. */
+/** {@code overlay-node service logs}: prints the output of a service's tasks on all nodes. */
 @Command(
         name = "logs",
-        description = "Shows what the tasks of a service have printed, on whichever nodes they are.",
+        description = "Show the logs of a service's tasks on all nodes.",
         footer = {"  overlay-node service logs web", "  overlay-node service logs --tail 20 --follow web"})
 final class ServiceLogsCommand extends ServiceCommand.OfService {
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -28,12 +28,13 @@ final class ServiceLogsCommand extends ServiceCommand.OfService {
     @Option(
             names = {"--tail", "-n"},
             paramLabel = "LINES",
-            description = "The last lines of each task alone. Default: as many as its node has, up to 10000.")
+            description =
+                    "Show only the last LINES lines of each task. Default: all lines that its node has, up to 10000.")
     private @Nullable Integer lines;
 
     @Option(
             names = {"--follow", "-f"},
-            description = "Go on with what they print from now on, until Ctrl-C.")
+            description = "Follow the logs until Ctrl-C.")
     private boolean follows;
 
     private final Map<String, String> positions = new HashMap<>();
@@ -42,7 +43,7 @@ final class ServiceLogsCommand extends ServiceCommand.OfService {
     @Override
     void check() {
         if (lines != null && (lines < 0 || lines > MOST)) {
-            throw new BadInput("--tail " + lines + ": allowed are 0 to " + MOST);
+            throw new BadInput("invalid --tail " + lines + ": expected 0 to " + MOST);
         }
     }
 

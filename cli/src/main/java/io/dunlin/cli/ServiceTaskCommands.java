@@ -20,14 +20,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Commands of {@code overlay-node service} about services that a swarm runs. */
+/** The subcommands of {@code overlay-node service} that act on a service's tasks in a swarm. */
 final class ServiceTaskCommands {
     private ServiceTaskCommands() {}
 
     @Command(
             name = "ps",
             aliases = "tasks",
-            description = "Shows the tasks of a service: on which nodes they are, and how they are.",
+            description = "List the tasks of a service, with their nodes and states.",
             footer = {"  overlay-node service ps web", "  overlay-node service tasks web --json"})
     static final class Ps extends ServiceCommand.OfService {
         @Mixin
@@ -50,12 +50,15 @@ final class ServiceTaskCommands {
 
     @Command(
             name = "scale",
-            description = "Has more or fewer tasks run for services.",
+            description = "Scale one or more replicated services.",
             footer = {"  overlay-node service scale web=5", "  overlay-node service scale web=5 api=2"})
     static final class Scale extends NetworkQuestion {
         private static final Pattern FORM = Pattern.compile("([^=]+)=(\\d{1,9})");
 
-        @Parameters(arity = "1..*", paramLabel = "SERVICE=COUNT", description = "How many tasks each is to have.")
+        @Parameters(
+                arity = "1..*",
+                paramLabel = "SERVICE=COUNT",
+                description = "A service name and its new number of replicas.")
         private List<String> given = new ArrayList<>();
 
         private final Map<String, Integer> counts = new LinkedHashMap<>();
@@ -65,7 +68,7 @@ final class ServiceTaskCommands {
             for (String each : given) {
                 var parts = FORM.matcher(each);
                 if (!parts.matches()) {
-                    throw new BadInput("\"" + each + "\": allowed is SERVICE=COUNT, like web=5");
+                    throw new BadInput("invalid argument \"" + each + "\": expected SERVICE=COUNT, such as web=5");
                 }
                 counts.put(parts.group(1), Integer.parseInt(parts.group(2)));
             }
@@ -88,7 +91,7 @@ final class ServiceTaskCommands {
 
     @Command(
             name = "rollback",
-            description = "Has a service run again what it ran before the last change.",
+            description = "Roll back a service to its previous configuration.",
             footer = {"  overlay-node service rollback web"})
     static final class Rollback extends ServiceCommand.OfService {
         @Override

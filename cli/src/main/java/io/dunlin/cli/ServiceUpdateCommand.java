@@ -20,41 +20,41 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code overlay-node service update}: what a service runs, and which ports of hosts lead to it. */
+/** {@code overlay-node service update}: changes a service's tasks and published ports. */
 @Command(
         name = "update",
-        description =
-                "Changes what a service runs, and which ports of the hosts lead to it. Where it runs something else, tasks are exchanged step by"
-                        + " step, and each one's connections may end first.",
+        description = {
+            "Update a service.",
+            "Changes what the service runs and which ports it publishes. Tasks are replaced in a rolling update, and each task's connections are"
+                    + " drained before it stops."
+        },
         footer = {
             "  overlay-node service update --image nginx:1.27 --update-parallelism 2 --update-delay 10s web",
             "  overlay-node service update --args \"--port 8080 --verbose\" --env-add LEVEL=debug api",
             "  overlay-node service update --publish-add 8080:80 web",
-            "  overlay-node service update --publish-rm 80 web      none leads to its port 80 any more"
+            "  overlay-node service update --publish-rm 80 web    # unpublish service port 80"
         })
 final class ServiceUpdateCommand extends ServiceCommand.OfService {
     @Option(
             names = {"--publish-add", "--publish"},
             paramLabel = "PORT",
-            description =
-                    "One more port, as for \"service create --publish\"; several times for several. It takes the place of"
-                            + " what was published there.")
+            description = "Add or replace a published port, in the format of \"service create --publish\". Repeatable.")
     private List<String> added = new ArrayList<>();
 
     @Option(
             names = "--publish-rm",
             paramLabel = "TARGET",
             description =
-                    "The service's port that no port of the hosts is to lead to: 80, 53/udp, or 8080:80 for one of several.")
+                    "Remove a published port by its target port, such as 80 or 53/udp. Use 8080:80 to remove one of several.")
     private List<String> removed = new ArrayList<>();
 
     @Mixin
     private TaskOptions tasks = new TaskOptions();
 
-    @Option(names = "--image", paramLabel = "IMAGE", description = "The image that it runs from now on.")
+    @Option(names = "--image", paramLabel = "IMAGE", description = "Set the container image.")
     private @Nullable String image;
 
-    /** Takes what follows as it is: arguments look like options. */
+    /** Consumes the next word verbatim, even if it looks like an option. */
     static final class AsTyped implements IParameterConsumer {
         @Override
         public void consumeParameters(Stack<String> words, ArgSpec option, CommandSpec command) {
@@ -69,42 +69,40 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
             names = "--args",
             parameterConsumer = AsTyped.class,
             paramLabel = "ARGUMENTS",
-            description = "Arguments of its program or image, with blanks between them, in place of those that it has.")
+            description = "Replace the arguments of the program or image with this space-separated list.")
     private @Nullable String arguments;
 
-    @Option(names = "--env-add", paramLabel = "NAME=VALUE", description = "A variable that its tasks get.")
+    @Option(names = "--env-add", paramLabel = "NAME=VALUE", description = "Add or update an environment variable.")
     private List<String> environment = new ArrayList<>();
 
-    @Option(names = "--env-rm", paramLabel = "NAME", description = "A variable that they lose.")
+    @Option(names = "--env-rm", paramLabel = "NAME", description = "Remove an environment variable.")
     private List<String> withoutEnvironment = new ArrayList<>();
 
-    @Option(
-            names = "--force",
-            description = "Replace its tasks also if nothing else changes, and fetch its image again.")
+    @Option(names = "--force", description = "Replace the tasks even if nothing has changed, and pull the image again.")
     private boolean isForced;
 
     @Option(
             names = "--mount-add",
             paramLabel = "/HOST:/INSIDE[:ro]",
-            description = "A directory of the hosts that its image sees.")
+            description = "Bind-mount a host directory into the containers.")
     private List<String> mounts = new ArrayList<>();
 
-    @Option(names = "--mount-rm", paramLabel = "/INSIDE", description = "A path where it is to see none.")
+    @Option(names = "--mount-rm", paramLabel = "/INSIDE", description = "Remove a mount by its path in the container.")
     private List<String> withoutMounts = new ArrayList<>();
 
     @Option(
             names = "--secret-add",
             paramLabel = "SECRET",
-            description = "A secret that its tasks get, as for \"service create --secret\".")
+            description = "Add a secret, in the format of \"service create --secret\".")
     private List<String> secrets = new ArrayList<>();
 
-    @Option(names = "--secret-rm", paramLabel = "NAME", description = "A secret that they lose.")
+    @Option(names = "--secret-rm", paramLabel = "NAME", description = "Remove a secret.")
     private List<String> withoutSecrets = new ArrayList<>();
 
-    @Option(names = "--constraint-add", paramLabel = "CONDITION", description = "Nodes that its tasks run on.")
+    @Option(names = "--constraint-add", paramLabel = "CONDITION", description = "Add a placement constraint.")
     private List<String> constraints = new ArrayList<>();
 
-    @Option(names = "--constraint-rm", paramLabel = "CONDITION", description = "A condition that no longer holds.")
+    @Option(names = "--constraint-rm", paramLabel = "CONDITION", description = "Remove a placement constraint.")
     private List<String> withoutConstraints = new ArrayList<>();
 
     private TaskChange taskChange = TaskChange.NONE;
@@ -126,7 +124,7 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
                 tasks.rollout());
         portChange = new PublishedChange(PublishedChange.parse(added), PublishedChange.parse(removed));
         if (portChange.equals(PublishedChange.NONE) && taskChange.equals(TaskChange.NONE)) {
-            throw new BadInput("nothing is to change: give --publish-add, --publish-rm, --image or another option");
+            throw new BadInput("nothing to update: specify --publish-add, --publish-rm, --image or another option");
         }
     }
 

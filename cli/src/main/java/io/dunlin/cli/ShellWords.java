@@ -4,11 +4,15 @@ import io.dunlin.daemon.errors.BadInput;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits a text into words as a shell does: at blanks, but for those in quotes or behind a backslash. */
+/** Splits a string into words as a shell does: at white space that is neither quoted nor escaped with a backslash. */
 final class ShellWords {
     private ShellWords() {}
 
-    /** @throws BadInput if a quote has no end */
+    /**
+     * Returns the words of the string.
+     *
+     * @throws BadInput if a quote is not closed
+     */
     static List<String> split(String text) {
         var words = new ArrayList<String>();
         var word = new StringBuilder();
@@ -37,7 +41,7 @@ final class ShellWords {
             }
         }
         if (quote != 0) {
-            throw new BadInput("the quote " + quote + " has no end: " + text);
+            throw new BadInput("unterminated quote " + quote + " in: " + text);
         }
         if (isWord) {
             words.add(word.toString());

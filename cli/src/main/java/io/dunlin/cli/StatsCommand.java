@@ -14,10 +14,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
-/** {@code overlay-node stats}: what a running node has counted. */
+/** {@code overlay-node stats}: shows a running node's counters. */
 @Command(
         name = "stats",
-        description = "Shows what a running node has counted: packets by stage, and drops by reason.",
+        description = {"Show a node's packet counters.", "Counts packets by stage, and dropped packets by reason."},
         footer = {
             "  overlay-node stats",
             "  overlay-node stats --node host1 --json | jq .drops",
@@ -54,7 +54,7 @@ final class StatsCommand extends Question {
         stats.counters().forEach((counter, count) -> lines.add(row(count, counter.name(), counter.description())));
         lines.add("");
         if (stats.drops().isEmpty()) {
-            lines.add("no packet dropped");
+            lines.add("no packets dropped");
         } else {
             lines.add("dropped:");
             stats.drops().forEach((reason, count) -> lines.add(row(count, reason.name(), reason.description())));

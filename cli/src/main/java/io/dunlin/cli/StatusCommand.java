@@ -20,27 +20,29 @@ import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code overlay-node status}: how a running node is, on one screen. */
+/** {@code overlay-node status}: summarizes the state of a running node. */
 @Command(
         name = "status",
-        description =
-                "Shows how a running node is: its problems with their causes, and its peers, networks, endpoints and services.",
+        description = {
+            "Show the status of a node.",
+            "Shows its problems and their causes, followed by its peers, networks, endpoints and services."
+        },
         footer = {
             "  overlay-node status",
-            "  overlay-node status --watch              anew every second, until Ctrl-C",
-            "  overlay-node status --check              exit with 1 if there is a problem",
+            "  overlay-node status --watch    # refresh every second until Ctrl-C",
+            "  overlay-node status --check    # exit with 1 if there is a problem",
             "  overlay-node status --json | jq .problems"
         })
 final class StatusCommand extends Question {
-    /** Endpoints of a network that are shown to people; scripts get all. */
+    /** The maximum number of endpoints shown per network. The JSON output includes all of them. */
     private static final int MOST_ENDPOINTS = 20;
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** ECMA-48: cursor to the first place, and erase everything. */
+    /** The ECMA-48 sequence that moves the cursor home and clears the screen. */
     private static final String CLEAR = "\u001b[H\u001b[2J";
 
-    @Option(names = "--watch", description = "Show it anew every second.")
+    @Option(names = "--watch", description = "Refresh the status every second.")
     private boolean watch;
 
     @Option(names = "--check", description = "Print only the problems, and exit with 1 if there are any.")
@@ -51,7 +53,7 @@ final class StatusCommand extends Question {
     @Override
     void check() {
         if (watch && isCheck) {
-            throw new BadInput("--check and --watch cannot be combined: keep one");
+            throw new BadInput("--check and --watch cannot be combined: use only one");
         }
     }
 
@@ -137,7 +139,7 @@ final class StatusCommand extends Question {
         lines.addAll(table.lines("  "));
         int more = network.endpoints().size() - MOST_ENDPOINTS;
         if (more > 0) {
-            lines.add("  and " + more + " more: --json has all");
+            lines.add("  and " + more + " more (use --json to list all)");
         }
     }
 

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * What started the program, where that is systemd or understands the same: it hears when the node is ready, reads its file again, and ends (sd_notify(3)).
+ * Notifies systemd, or a compatible service manager, when the node is ready, reloading or stopping (sd_notify(3)).
  *
- * @param socket its address; empty: nobody wants to know
- * @param trouble gets a line where the manager cannot be told
+ * @param socket the address of the notification socket, or empty if there is no service manager
+ * @param trouble receives an error message if a notification cannot be sent
  */
 record Supervisor(Optional<String> socket, Consumer<String> trouble) {
     private static final String SOCKET = "NOTIFY_SOCKET";
@@ -25,14 +25,17 @@ record Supervisor(Optional<String> socket, Consumer<String> trouble) {
         return new Supervisor(Optional.ofNullable(environment.get(SOCKET)).filter(_ -> Linux.isAvailable()), trouble);
     }
 
-    /** Tells that the service has started. Not for virtual threads, like {@link #reload} and {@link #stopping}. */
+    /**
+     * Reports that the service has started. Like {@link #reload} and {@link #stopping}, this method must not be called
+     * on a virtual thread.
+     */
     void ready() {
         send("READY=1");
     }
 
-    /** Runs {@code reload}, and tells when it begins and ends. */
+    /** Runs {@code reload}, and reports its start and its end. */
     void reload(Runnable reload) {
-        // the clock of System.nanoTime is CLOCK_MONOTONIC, from the JDK's beginnings on Linux
+        // On Linux, System.nanoTime reads CLOCK_MONOTONIC, which is the clock that systemd expects.
         send("RELOADING=1\nMONOTONIC_USEC=" + TimeUnit.NANOSECONDS.toMicros(System.nanoTime()));
         try {
             reload.run();
@@ -45,13 +48,16 @@ record Supervisor(Optional<String> socket, Consumer<String> trouble) {
         send("STOPPING=1");
     }
 
-    /** Has {@code systemctl status} show a line. It is left out where the manager has too much to read already. Any thread. */
+    /**
+     * Sets the line that {@code systemctl status} shows. The update is dropped if the service manager's queue is full.
+     * Thread-safe.
+     */
     void status(String line) {
         socket.ifPresent(address -> {
             try {
                 UnixDatagram.offer(address, ("STATUS=" + PrintableText.of(line) + "\n").getBytes(UTF_8));
             } catch (IOException | IllegalArgumentException e) {
-                // "ready" says so, once
+                // An unusable socket is reported once, by ready().
             }
         });
     }
@@ -61,7 +67,7 @@ record Supervisor(Optional<String> socket, Consumer<String> trouble) {
             try {
                 UnixDatagram.send(address, (state + "\n").getBytes(UTF_8));
             } catch (IOException | IllegalArgumentException e) {
-                trouble.accept("the service manager was not told "
+                trouble.accept("cannot notify the service manager of "
                         + state.lines().findFirst().orElse("") + ": " + OneLine.of(e));
             }
         });

@@ -21,12 +21,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code overlay-node swarm}: the place of a running node in a swarm. */
+/** {@code overlay-node swarm}: manages a running node's membership in a swarm. */
 @Command(
         name = "swarm",
-        description =
-                "Begins a swarm on a running node, has it join one, and leave it again. A swarm's managers decide together about its nodes, networks,"
-                        + " addresses and services.",
+        description = {
+            "Manage a swarm.",
+            "A swarm is a cluster whose managers use Raft to agree on its nodes, networks, addresses and services. These commands act on a"
+                    + " running node."
+        },
         subcommands = {
             SwarmCommand.Init.class,
             SwarmCommand.Join.class,
@@ -39,12 +41,12 @@ import picocli.CommandLine.Parameters;
         },
         synopsisSubcommandLabel = "COMMAND",
         footer = {
-            "  overlay-node run &                               a node that waits for a swarm",
+            "  overlay-node run &    # start a node first",
             "  overlay-node swarm init --advertise-addr eth0",
             "  overlay-node swarm join --token-file token 192.168.99.100:2377"
         })
 final class SwarmCommand extends CommandGroup {
-    /** Says how others join. */
+    /** Returns the instructions for joining the swarm in the given role. */
     private static List<String> toAdd(String role, SwarmReply swarm) {
         return List.of(
                 "To add a " + role + " to this swarm, run the following command:",
@@ -53,7 +55,7 @@ final class SwarmCommand extends CommandGroup {
                         + swarm.managers().getFirst());
     }
 
-    /** Says that a swarm is there, and how workers join. */
+    /** Returns the given first line, followed by the instructions for joining as a worker. */
     private static List<String> begun(String first, SwarmReply swarm) {
         var lines = new ArrayList<>(List.of(first, ""));
         lines.addAll(toAdd("worker", swarm));
@@ -62,13 +64,14 @@ final class SwarmCommand extends CommandGroup {
 
     @Command(
             name = "init",
-            description =
-                    "Begins a swarm with a running node as its manager. Networks that the node has come along, and their endpoints keep their"
-                            + " addresses.",
+            description = {
+                "Initialize a swarm.",
+                "The node becomes the first manager. Its existing networks become swarm networks, and their endpoints keep their addresses."
+            },
             footer = {
                 "  overlay-node swarm init",
                 "  overlay-node swarm init --advertise-addr 192.168.99.100 --default-addr-pool 10.20.0.0/16",
-                "  overlay-node swarm init --force-new-cluster      the other managers are lost for good"
+                "  overlay-node swarm init --force-new-cluster    # recover from a lost quorum"
             })
     static final class Init extends Question {
         @Mixin
@@ -77,19 +80,20 @@ final class SwarmCommand extends CommandGroup {
         @Option(
                 names = "--default-addr-pool",
                 paramLabel = "CIDR",
-                description = "A range that networks get their subnets from; may be repeated. Default: 10.0.0.0/8.")
+                description = "Add an address pool to allocate subnets from. Repeatable. Default: 10.0.0.0/8.")
         private List<String> pools = new ArrayList<>();
 
         @Option(
                 names = "--default-addr-pool-mask-length",
                 paramLabel = "LENGTH",
-                description = "Prefix length of those subnets. Default: 24 for IPv4, 64 for IPv6.")
+                description =
+                        "Set the prefix length of the subnets allocated from the pools. Default: 24 for IPv4, 64 for IPv6.")
         private @Nullable Integer maskLength;
 
         @Option(
                 names = "--force-new-cluster",
                 description =
-                        "On a manager whose swarm can decide nothing, as the others are lost for good: it goes on alone, with all that there was.")
+                        "Make this manager the only manager, keeping the swarm's state. Use it when the quorum is permanently lost.")
         private boolean isForced;
 
         @Override
@@ -107,13 +111,15 @@ final class SwarmCommand extends CommandGroup {
 
     @Command(
             name = "join",
-            description =
-                    "Has a running node join a swarm, as a worker or as a manager: the token says which. \"swarm join-token\" prints it on a manager."
-                            + " On a node that is already a member it needs no token, and only updates where the managers are.",
+            description = {
+                "Join a swarm as a worker or manager.",
+                "The token determines the role; get it with \"swarm join-token\" on a manager. A node that is already a member needs no token,"
+                        + " and only updates the managers' addresses."
+            },
             footer = {
                 "  overlay-node swarm join --token SWMTKN-1-… 192.168.99.100:2377",
                 "  overlay-node swarm join --token-file /run/secrets/token manager1 manager2",
-                "  overlay-node swarm join 10.1.0.100               the managers have new addresses",
+                "  overlay-node swarm join 10.1.0.100    # the managers have new addresses",
                 "  ssh manager1 overlay-node swarm join-token -q worker | overlay-node swarm join --token-file - manager1"
             })
     static final class Join extends Question {
@@ -121,13 +127,13 @@ final class SwarmCommand extends CommandGroup {
                 names = "--token",
                 paramLabel = "TOKEN",
                 description =
-                        "What lets it in. Whoever lists this host's processes sees it: --token-file does not show it.")
+                        "Set the join token. It is visible in the host's process list; use --token-file to avoid that.")
         private @Nullable String token;
 
         @Option(
                 names = "--token-file",
                 paramLabel = "FILE",
-                description = "A file that has the token; -: standard input.")
+                description = "Read the join token from FILE, or from standard input if FILE is -.")
         private @Nullable Path tokenFile;
 
         @Mixin
@@ -136,7 +142,7 @@ final class SwarmCommand extends CommandGroup {
         @Parameters(
                 paramLabel = "MANAGER[:PORT]",
                 arity = "1..*",
-                description = "Where a manager is reached; of several one has to answer.")
+                description = "The addresses of one or more managers. At least one must respond.")
         private List<String> managers = new ArrayList<>();
 
         private @Nullable String text;
@@ -144,7 +150,7 @@ final class SwarmCommand extends CommandGroup {
         @Override
         void check() {
             if (token != null && tokenFile != null) {
-                throw new BadInput("both --token and --token-file are given: keep one");
+                throw new BadInput("--token and --token-file cannot be combined: use only one");
             }
             text = tokenFile == null ? token : JoinTokenText.read(tokenFile);
         }
@@ -153,33 +159,34 @@ final class SwarmCommand extends CommandGroup {
         Answer ask(ControlClient node) throws IOException {
             SwarmReply swarm = node.sendAndWait(
                     new JoinSwarm(text, managers, addresses.given()),
-                    () -> say("the node is still joining (Ctrl-C ends this command alone)"));
-            String done = text == null ? "This node found its swarm again, as a " : "This node joined a swarm as a ";
+                    () -> say("waiting for the node to join (Ctrl-C stops waiting but does not cancel the request)"));
+            String done = text == null ? "This node reconnected to its swarm as a " : "This node joined a swarm as a ";
             return new Answer(swarm, List.of(done + swarm.role() + "."));
         }
     }
 
     @Command(
             name = "join-token",
-            description = "Shows what nodes join the swarm with, on a manager.",
+            description = {"Show or rotate a join token.", "Run this command on a manager."},
             footer = {
                 "  overlay-node swarm join-token worker",
                 "  overlay-node swarm join-token --quiet manager > token",
-                "  overlay-node swarm join-token --rotate worker    makes those of before worthless"
+                "  overlay-node swarm join-token --rotate worker    # invalidate earlier tokens"
             })
     static final class JoinToken extends Question {
-        @Parameters(paramLabel = "worker|manager", description = "What they are to be.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @Parameters(paramLabel = "worker|manager", description = "The role that the token grants.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private String role;
 
         @Option(
                 names = "--rotate",
-                description = "Make the tokens worthless that there were, and a new one. Nodes that joined stay.")
+                description =
+                        "Create a new token and invalidate the earlier ones. Nodes that have already joined are not affected.")
         private boolean isNew;
 
         @Option(
                 names = {"-q", "--quiet"},
-                description = "Print the token alone.")
+                description = "Print only the token.")
         private boolean isQuiet;
 
         @Override
@@ -200,35 +207,39 @@ final class SwarmCommand extends CommandGroup {
 
     @Command(
             name = "backup",
-            description =
-                    "Keeps all that the swarm is in a new file, while it goes on: nodes, networks, addresses, services, and its root with the key."
-                            + " Whoever has the file can let nodes in.",
+            description = {
+                "Back up the swarm's state to a file.",
+                "The swarm keeps running. The backup contains its nodes, networks, addresses and services, and the root CA with its private key,"
+                        + " so anyone who has the file can admit nodes to the swarm."
+            },
             footer = {"  overlay-node swarm backup /var/backups/swarm.backup"})
     static final class Backup extends Question {
-        @Parameters(paramLabel = "FILE", description = "A new file, which the manager writes with mode 0600.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @Parameters(paramLabel = "FILE", description = "The file to create, with mode 0600. It must not exist yet.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private Path file;
 
         @Override
         Answer ask(ControlClient node) throws IOException {
             String path = file.toAbsolutePath().toString();
             SwarmReply swarm = node.sendAndWait(new BackUpSwarm(path));
-            return new Answer(swarm, List.of("Swarm " + swarm.swarm() + " is kept in " + path + "."));
+            return new Answer(swarm, List.of("Swarm " + swarm.swarm() + " backed up to " + path + "."));
         }
     }
 
     @Command(
             name = "restore",
-            description =
-                    "Begins again with a swarm that a backup has, on any host, with this node as its manager. Surviving nodes find it if it has a former"
-                            + " manager's address; otherwise run \"swarm join\" with the new address on each.",
+            description = {
+                "Restore a swarm from a backup.",
+                "Works on any host, and makes this node the manager. Surviving nodes reconnect if it has a former manager's address; otherwise run"
+                        + " \"swarm join\" with the new address on each of them."
+            },
             footer = {"  overlay-node swarm restore --advertise-addr eth0 /var/backups/swarm.backup"})
     static final class Restore extends Question {
         @Mixin
         private AddressOptions addresses = new AddressOptions();
 
-        @Parameters(paramLabel = "FILE", description = "What \"swarm backup\" wrote.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
+        @Parameters(paramLabel = "FILE", description = "A file written by \"swarm backup\".")
+        @SuppressWarnings("NullAway.Init") // set by picocli
         private Path file;
 
         @Override
@@ -242,20 +253,21 @@ final class SwarmCommand extends CommandGroup {
 
     @Command(
             name = "leave",
-            description =
-                    "Has a running node leave its swarm. The addresses of its endpoints are free. The last manager takes the swarm with it.",
-            footer = {"  overlay-node swarm leave", "  overlay-node swarm leave --force                 also a manager"
-            })
+            description = {
+                "Leave the swarm.",
+                "The addresses of the node's endpoints are released. If the last manager leaves, the swarm is deleted."
+            },
+            footer = {"  overlay-node swarm leave", "  overlay-node swarm leave --force    # on a manager"})
     static final class Leave extends Question {
         @Option(
                 names = {"-f", "--force"},
                 description =
-                        "Also if it is a manager, even if the swarm would lose its quorum, or if no manager hears of it.")
+                        "Leave even if this node is a manager, the swarm would lose its quorum, or no manager is reachable.")
         private boolean isForced;
 
         @Override
         Answer ask(ControlClient node) throws IOException {
-            SwarmReply before = node.sendAndWait(new LeaveSwarm(isForced), () -> say("the node is still leaving"));
+            SwarmReply before = node.sendAndWait(new LeaveSwarm(isForced), () -> say("waiting for the node to leave"));
             return new Answer(before, List.of("Node left the swarm."));
         }
     }

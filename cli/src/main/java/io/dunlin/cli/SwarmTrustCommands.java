@@ -12,36 +12,39 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code overlay-node swarm ca} and {@code swarm update}: whom the swarm's nodes trust, and for how long. */
+/**
+ * {@code overlay-node swarm ca} and {@code swarm update}: manage the swarm's root CA and the validity of node
+ * certificates.
+ */
 final class SwarmTrustCommands {
     private SwarmTrustCommands() {}
 
     @Command(
             name = "ca",
             description = {
-                "Shows the certificate of the swarm's root, on a manager, or replaces the root.",
-                "With --rotate, earlier join tokens stop working at once, and all nodes get new certificates; a node that is offline gets its own when it returns."
-                        + " After the last one the old root is no longer trusted. Run it after demoting or removing a manager."
+                "Show or rotate the root CA.",
+                "Run this command on a manager. With --rotate, earlier join tokens stop working at once, and all nodes get new certificates; an offline node"
+                        + " gets one when it returns. When all nodes have one, the old root CA is no longer trusted. Rotate the CA after demoting or removing a manager."
             },
             footer = {
                 "  overlay-node swarm ca > root.pem",
-                "  overlay-node swarm ca --rotate             returns when all nodes have new certificates",
-                "  overlay-node swarm ca --rotate --detach    returns at once"
+                "  overlay-node swarm ca --rotate             # wait for all nodes",
+                "  overlay-node swarm ca --rotate --detach    # return immediately"
             })
     static final class Ca extends Question {
         private static final Duration LOOK = Duration.ofMillis(500);
 
-        @Option(names = "--rotate", description = "Replace the root.")
+        @Option(names = "--rotate", description = "Rotate the root CA.")
         private boolean isRotated;
 
         @Option(
                 names = {"-d", "--detach"},
-                description = "With --rotate: do not wait for the nodes.")
+                description = "Return without waiting for the rotation to finish (with --rotate).")
         private boolean isDetached;
 
         @Option(
                 names = {"-q", "--quiet"},
-                description = "With --rotate: do not say whom it waits for.")
+                description = "Suppress progress output (with --rotate).")
         private boolean isQuiet;
 
         @Override
@@ -51,7 +54,7 @@ final class SwarmTrustCommands {
             while (isRotated && !trust.waitsFor().isEmpty()) {
                 if (!isQuiet && !trust.waitsFor().equals(said)) {
                     said = trust.waitsFor();
-                    say("these nodes get their certificates: " + String.join(", ", said));
+                    say("waiting for these nodes to get new certificates: " + String.join(", ", said));
                 }
                 if (isDetached || !pause(LOOK)) {
                     break;
@@ -64,20 +67,20 @@ final class SwarmTrustCommands {
 
     @Command(
             name = "update",
-            description = "Changes settings of the swarm, on a manager.",
+            description = {"Update the swarm's settings.", "Run this command on a manager."},
             footer = {"  overlay-node swarm update --cert-expiry 720h"})
     static final class Update extends Question {
         @Option(
                 names = "--cert-expiry",
                 paramLabel = "TIME",
                 description =
-                        "How long the certificates hold that nodes get from now on, like 2160h; 1h at least. They are renewed when half of that is over.")
+                        "Set the validity of new node certificates, such as 2160h; at least 1h. Certificates are renewed halfway through their validity.")
         private @Nullable String expiry;
 
         @Override
         void check() {
             if (expiry == null) {
-                throw new BadInput("nothing to change: --cert-expiry is missing");
+                throw new BadInput("nothing to update: specify --cert-expiry");
             }
         }
 

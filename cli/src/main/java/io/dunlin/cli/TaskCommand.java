@@ -10,19 +10,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the words of {@code service create} mean: {@code create web}, {@code create --name web nginx}, {@code create --name api -- ./api --port 8080}.
+ * The parsed positional arguments of {@code service create}, which has three forms: {@code create web}, {@code create
+ * --name web nginx} and {@code create --name api -- ./api --port 8080}.
  *
- * @param image with arguments; empty: none
- * @param program with arguments; empty: none
+ * @param image the image and its arguments, or empty if there is no image
+ * @param program the host program and its arguments, or empty if there is no program
  */
 record TaskCommand(String service, List<String> image, List<String> program) {
     /**
-     * Tells the words apart.
+     * Parses the positional arguments.
      *
-     * @param given everything that was typed
-     * @param words without options, and without the {@code --} that ends them
-     * @param name of the service; null: the first word is
-     * @throws BadInput they mean nothing
+     * @param given the complete command line
+     * @param words the positional arguments, without the {@code --} separator
+     * @param name the value of {@code --name}, or null if the first argument is the service name
+     * @throws BadInput if the arguments match none of the forms
      */
     static TaskCommand of(List<String> given, List<String> words, @Nullable String name) {
         int end = given.indexOf("--");
@@ -38,24 +39,27 @@ record TaskCommand(String service, List<String> image, List<String> program) {
         }
         throw new BadInput(
                 first.isEmpty()
-                        ? "the service has no name: give one with --name"
-                        : "\"" + first.get(1)
-                                + "\" is one word too many: a service that runs an image has its name after --name,"
-                                + " like --name " + first.getFirst() + " " + first.get(1));
+                        ? "missing service name: set it with --name"
+                        : "unexpected argument \"" + first.get(1)
+                                + "\": to run an image, set the service name with --name, as in --name "
+                                + first.getFirst() + " " + first.get(1));
     }
 
-    /** Docker's users write an image's own options behind it. They would be taken for ours here. */
+    /**
+     * Rejects options after the image. Docker passes them to the image, whereas picocli would parse them as options of
+     * this command.
+     */
     private static void requireOptionsFirst(List<String> given, List<String> words) {
         int image = words.isEmpty() ? -1 : given.lastIndexOf(words.getFirst());
         if (image < 0) {
-            return; // there is none, or it stands in an @FILE
+            return; // There is no image, or it comes from an @FILE.
         }
         given.subList(image, given.size()).stream()
                 .filter(word -> word.startsWith("-"))
                 .findFirst()
                 .ifPresent(option -> {
-                    throw new BadInput("\"" + option + "\" stands behind the image " + words.getFirst()
-                            + ": options of this command go before it, and those of the image after --");
+                    throw new BadInput("\"" + option + "\" follows the image " + words.getFirst()
+                            + ": put options of this command before the image, and the image's arguments after --");
                 });
     }
 
@@ -95,8 +99,8 @@ record TaskCommand(String service, List<String> image, List<String> program) {
                 .propertyStream()
                 .map(Map.Entry::getKey)
                 .toList();
-        throw new BadInput("service \"" + service + "\" runs nothing, and yet there are options for its tasks"
-                + (given.isEmpty() ? "" : " (" + String.join(", ", given) + ")") + ": give an image after --name "
+        throw new BadInput("service \"" + service + "\" has no image or program, but task options are set"
+                + (given.isEmpty() ? "" : " (" + String.join(", ", given) + ")") + ": specify an image after --name "
                 + service + ", or a program after --");
     }
 }

@@ -11,89 +11,86 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What the tasks of a service are like. Values that are not given stay as they are. */
+/**
+ * The task options that {@code service create} and {@code service update} share. An absent option leaves its setting
+ * unchanged.
+ */
 final class TaskOptions {
-    @Option(names = "--replicas", paramLabel = "COUNT", description = "How many tasks run. Default: 1.")
+    @Option(names = "--replicas", paramLabel = "COUNT", description = "Set the number of tasks. Default: 1.")
     private @Nullable Integer replicas;
 
     @Option(
             names = {"--workdir", "-w"},
             paramLabel = "DIRECTORY",
-            description = "Where a program or an image runs. Default: this directory for ./PROGRAM, else /.")
+            description =
+                    "Set the working directory of the tasks. Default: the current directory for ./PROGRAM, otherwise /.")
     private @Nullable String directory;
 
     @Option(
             names = {"--user", "-u"},
             paramLabel = "USER",
-            description = "Who runs it on its host. Default: root, or what the image says.")
+            description = "Set the user that the tasks run as. Default: root, or the image's user.")
     private @Nullable String user;
 
-    @Option(names = "--limit-cpu", paramLabel = "COUNT", description = "Processors that a task may use, like 0.5.")
+    @Option(names = "--limit-cpu", paramLabel = "COUNT", description = "Limit the CPUs of each task, such as 0.5.")
     private @Nullable String cpus;
 
-    @Option(names = "--limit-memory", paramLabel = "SIZE", description = "Memory that a task may use, like 64M.")
+    @Option(names = "--limit-memory", paramLabel = "SIZE", description = "Limit the memory of each task, such as 64M.")
     private @Nullable String memory;
 
-    @Option(
-            names = "--reserve-cpu",
-            paramLabel = "COUNT",
-            description = "Processors that a node must have left for each task.")
+    @Option(names = "--reserve-cpu", paramLabel = "COUNT", description = "Reserve CPUs on the node for each task.")
     private @Nullable String reservedCpus;
 
-    @Option(
-            names = "--reserve-memory",
-            paramLabel = "SIZE",
-            description = "Memory that a node must have left for each task.")
+    @Option(names = "--reserve-memory", paramLabel = "SIZE", description = "Reserve memory on the node for each task.")
     private @Nullable String reservedMemory;
 
     @Option(
             names = "--replicas-max-per-node",
             paramLabel = "COUNT",
-            description = "Tasks on one node at most. Default: any number.")
-    private @Nullable Integer mostOnNode;
+            description = "Set the maximum number of tasks per node. Default: unlimited.")
+    private @Nullable Integer maxPerNode;
 
     @Option(
             names = "--restart-condition",
             paramLabel = "any|on-failure|none",
-            description = "When a task is started again that ended by itself. Default: any.")
+            description = "Set when a task that exits is restarted. Default: any.")
     private @Nullable String restart;
 
     @Option(
             names = "--stop-grace-period",
             paramLabel = "TIME",
             description =
-                    "Time for connections to end, and then for the task itself, before it is killed. Default: 10s.")
+                    "Set how long to wait for a task's connections to close, and then for the task to exit, before killing it. Default: 10s.")
     private @Nullable String grace;
 
     @Option(
             names = "--stop-signal",
             paramLabel = "SIGNAL",
-            description = "What asks it to end. Default: TERM, or what the image says.")
+            description = "Set the signal that stops a task. Default: TERM, or the image's stop signal.")
     private @Nullable String signal;
 
     @Option(
             names = "--update-parallelism",
             paramLabel = "COUNT",
-            description =
-                    "Tasks that are exchanged at a time when the service runs something else; 0: all. Default: 1.")
-    private @Nullable Integer atATime;
+            description = "Set how many tasks a rolling update replaces at a time; 0 replaces all at once. Default: 1.")
+    private @Nullable Integer parallelism;
 
     @Option(
             names = "--update-delay",
             paramLabel = "TIME",
-            description = "For how long a new task has to run before the next one is exchanged. Default: 0s.")
-    private @Nullable String pause;
+            description = "Set how long a new task must run before the next task is replaced. Default: 0s.")
+    private @Nullable String delay;
 
     @Option(
             names = "--update-order",
             paramLabel = "stop-first|start-first",
-            description = "Whether the old task ends before the new one runs, or after that. Default: stop-first.")
+            description = "Set whether the old task stops before or after its replacement starts. Default: stop-first.")
     private @Nullable String order;
 
     @Option(
             names = "--update-failure-action",
             paramLabel = "pause|rollback",
-            description = "Whether the exchange stands still when a new task fails, or goes back. Default: pause.")
+            description = "Set whether a rolling update pauses or rolls back when a new task fails. Default: pause.")
     private @Nullable String onFailure;
 
     /** Returns the process options, with {@code defaultDirectory} if {@code --workdir} is not given. */
@@ -111,27 +108,30 @@ final class TaskOptions {
                 constraints,
                 withoutConstraints,
                 spread(preferences),
-                mostOnNode,
+                maxPerNode,
                 reservedCpus,
                 reservedMemory);
     }
 
     TaskRollout rollout() {
         return new TaskRollout(
-                atATime,
-                pause,
+                parallelism,
+                delay,
                 checked("--update-order", order, "stop-first", "start-first"),
                 checked("--update-failure-action", onFailure, "pause", "rollback"));
     }
 
     private static @Nullable String checked(String option, @Nullable String value, String... allowed) {
         if (value != null && !List.of(allowed).contains(value.toLowerCase(Locale.ROOT))) {
-            throw new BadInput(option + " " + value + ": allowed are " + String.join(" and ", allowed));
+            throw new BadInput("invalid " + option + " " + value + ": expected " + String.join(" or ", allowed));
         }
         return value;
     }
 
-    /** Reads mounts as Docker's users write them as well: {@code type=bind,source=/srv,target=/www,readonly}. */
+    /**
+     * Converts mounts in Docker's long syntax, such as {@code type=bind,source=/srv,target=/www,readonly}, to the short
+     * syntax.
+     */
     static List<String> mounts(List<String> given) {
         return given.stream().map(TaskOptions::mount).toList();
     }
@@ -152,13 +152,13 @@ final class TaskOptions {
                 || target.isEmpty()
                 || !parts.getOrDefault("type", "bind").equals("bind")) {
             throw new BadInput(
-                    "mount \"" + text
-                            + "\": allowed are /on/the/host:/inside[:ro] and type=bind,source=/on/the/host,target=/inside[,readonly]");
+                    "invalid mount \"" + text
+                            + "\": expected /on/the/host:/inside[:ro] or type=bind,source=/on/the/host,target=/inside[,readonly]");
         }
         return source + ":" + target + (isReadOnly.equals("false") ? "" : ":ro");
     }
 
-    /** Splits {@code spread=node.labels.zone}, as Docker's users write it. */
+    /** Returns the keys of placement preferences in Docker's syntax, such as {@code spread=node.labels.zone}. */
     private static List<String> spread(List<String> preferences) {
         var keys = new ArrayList<String>();
         for (String preference : preferences) {

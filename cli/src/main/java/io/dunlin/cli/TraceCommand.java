@@ -13,37 +13,38 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node trace}: the ways of the next packets through a running node. */
+/** {@code overlay-node trace}: traces packets through a running node. */
 @Command(
         name = "trace",
-        description =
-                "Prints the way of each of the next packets through a running node's stages, as they come; ends after the last"
-                        + " of them, or with Ctrl-C.",
+        description = {
+            "Trace packets through a node.",
+            "Prints the stages that each packet passes through, as packets arrive. Exits after --packets packets, or on Ctrl-C."
+        },
         footer = {"  overlay-node trace", "  overlay-node trace --node host1 --packets 100"})
 final class TraceCommand implements Callable<Integer> {
     private static final int MOST_PACKETS = 10_000;
 
     @Mixin
-    private NodeChoice choice = new NodeChoice();
+    private NodeChoice nodeOptions = new NodeChoice();
 
     @Option(
             names = "--packets",
             paramLabel = "N",
             defaultValue = "10",
-            description = "How many packets, 1 to " + MOST_PACKETS + " (default: ${DEFAULT-VALUE}).")
+            description = "Set the number of packets to trace, 1 to " + MOST_PACKETS + ". Default: ${DEFAULT-VALUE}.")
     private int packets;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Override
     public Integer call() throws IOException {
         if (packets < 1 || packets > MOST_PACKETS) {
-            throw new BadInput("--packets " + packets + ": allowed are 1 to " + MOST_PACKETS);
+            throw new BadInput("invalid --packets " + packets + ": expected 1 to " + MOST_PACKETS);
         }
         PrintWriter out = spec.commandLine().getOut();
-        try (var client = ControlClient.connect(choice.socket())) {
+        try (var client = ControlClient.connect(nodeOptions.socket())) {
             client.trace(packets, line -> out.println(PrintableText.of(line)));
         }
         return ExitCode.OK;

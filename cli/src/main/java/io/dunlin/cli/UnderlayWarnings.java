@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Compares a new network with the underlay as one node sees it. These are warnings and not refusals, because the network may be meant for other hosts,
- * or for workloads that never talk to the underlay.
+ * Checks a new network against the underlay as one node sees it. Conflicts are warnings rather than errors, because the
+ * network may be meant for other hosts, or for workloads that never talk to the underlay.
  *
- * @param nodes the data-path address of each known node, by its name
- * @param mtu of the interface that has this node's data-path address; 0 if it is unknown
+ * @param nodes the data path address of each known node, by node name
+ * @param mtu the MTU of the interface that has this node's data path address, or 0 if it is unknown
  */
 record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu) {
     static UnderlayWarnings of(StatusReply status) throws SocketException {
@@ -28,7 +28,7 @@ record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu) {
         return new UnderlayWarnings(nodes, device == null ? 0 : device.getMTU());
     }
 
-    /** A status has the port after the address, as in {@code 192.0.2.1 port 4789}. */
+    /** Parses the address from a status string such as {@code 192.0.2.1 port 4789}. */
     private static IpAddress address(String dataPath) {
         return IpAddress.parse(dataPath.split(" ", 2)[0]);
     }

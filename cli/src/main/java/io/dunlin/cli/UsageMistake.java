@@ -9,19 +9,19 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Says in one line what is wrong with a command line, and which command or option was probably meant. */
+/** Formats a usage error as one line, suggesting the command or option that was probably meant. */
 final class UsageMistake {
     private UsageMistake() {}
 
     static String message(ParameterException mistake) {
         CommandLine command = mistake.getCommandLine();
-        return unknownWord(mistake).orElseGet(() -> OneLine.of(mistake)) + " ("
-                + command.getCommandSpec().qualifiedName(" ") + " --help shows what is allowed)";
+        return unknownWord(mistake).orElseGet(() -> OneLine.of(mistake)) + " (see "
+                + command.getCommandSpec().qualifiedName(" ") + " --help)";
     }
 
     /**
-     * Names the first word that the command does not know. A mistyped option is also why a required one is missing, so it is said
-     * instead, but only where we know what was meant.
+     * Describes the first unrecognized argument, if there is one. A mistyped option can also surface as a missing
+     * required option; in that case the typo is reported instead, provided that there is a suggestion for it.
      */
     private static Optional<String> unknownWord(ParameterException mistake) {
         CommandLine command = mistake.getCommandLine();

@@ -2,7 +2,7 @@ package io.dunlin.cli;
 
 import picocli.CommandLine.IVersionProvider;
 
-/** The version this program was built as; the jar's manifest has it. */
+/** Provides the program's version from the jar's manifest. */
 final class Version implements IVersionProvider {
     static String text() {
         String version = Version.class.getPackage().getImplementationVersion();

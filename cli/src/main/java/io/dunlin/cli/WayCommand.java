@@ -11,26 +11,26 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command that has a node lead connections from its host into a network, until Ctrl-C. */
+/** The base class of commands that forward local connections into a network through a node, until Ctrl-C. */
 abstract class WayCommand {
     @Mixin
-    private WayOptions way = new WayOptions();
+    private WayOptions forwarding = new WayOptions();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     /**
-     * Returns when the node ends.
+     * Forwards connections until the node stops. The first three parameters are those of {@link LeadingNode#forward}.
      *
-     * @param listen as in {@link LeadingNode#forward}, and so are the next two
-     * @param text says what has begun, of the address that the node listens at and of the network
+     * @param text formats the startup message from the listen address and the network name
      */
     final void lead(String listen, @Nullable String target, boolean isUdp, BinaryOperator<String> text)
             throws IOException, InterruptedException {
         Consumer<String> notes = line -> spec.commandLine().getErr().println(PrintableText.of(line));
-        var _ = ForwardingSpec.parse(listen, target, isUdp); // what is wrong is said before anything begins
-        try (LeadingNode node = way.open(notes)) {
+        // Validates the arguments before contacting or starting a node.
+        var _ = ForwardingSpec.parse(listen, target, isUdp);
+        try (LeadingNode node = forwarding.open(notes)) {
             node.forward(
                     listen,
                     target,

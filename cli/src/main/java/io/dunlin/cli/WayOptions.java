@@ -16,10 +16,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
-/** Which node leads connections from this host into a network: one that runs here, or with {@code --join} the command itself. */
+/**
+ * Selects the node that forwards local connections into a network: a node running on this host or, with {@code --join},
+ * a temporary node in this process.
+ */
 final class WayOptions {
     @Mixin
-    private NodeChoice choice = new NodeChoice();
+    private NodeChoice nodeOptions = new NodeChoice();
 
     @Mixin
     private NetworkOption network = new NetworkOption();
@@ -27,7 +30,7 @@ final class WayOptions {
     @Mixin
     private JoinOptions join = new JoinOptions();
 
-    /** A node that runs here, and is asked. */
+    /** A node running on this host, reached through its control socket. */
     private record Asked(ControlClient client, @Nullable String network) implements LeadingNode {
         @Override
         public void forward(
@@ -47,19 +50,20 @@ final class WayOptions {
     }
 
     /**
-     * Finds the node, or starts it, which then leaves when the program ends, whatever ends it.
+     * Connects to the running node, or starts a temporary node that leaves the cluster when the program exits, even on
+     * a signal.
      *
-     * @param notes gets a line for whatever takes time, and what the person should know
+     * @param notes receives progress messages and warnings
      */
     LeadingNode open(Consumer<String> notes) throws IOException, InterruptedException {
         if (!join.areGiven()) {
-            return new Asked(ControlClient.connect(choice.socket()), network.given());
+            return new Asked(ControlClient.connect(nodeOptions.socket()), network.given());
         }
-        if (choice.isGiven()) {
+        if (nodeOptions.isGiven()) {
             throw new BadInput(
-                    "--join makes this command a node of its own, and --node and --control ask another one: keep one");
+                    "--join cannot be combined with --node or --control: it starts a temporary node instead of using a running one");
         }
-        ProgramLog.configure(LogLevel.ERROR, LogFormat.TEXT); // what matters is said in this program's own words
+        ProgramLog.configure(LogLevel.ERROR, LogFormat.TEXT); // The command prints its own progress messages.
         GossipConfig gossip = join.config(HostName.temporary(), notes);
         var readiness = (TemporaryNode.Readiness) node ->
                 new Readiness(node::waitsFor, System::nanoTime, Thread::sleep).await("node " + node.name(), notes);

@@ -3,7 +3,7 @@ package io.dunlin.cli;
 import java.util.List;
 import java.util.Map;
 
-/** Completion in zsh, which shows what each word is. */
+/** Generates the zsh completion script, which shows a description beside each candidate. */
 final class ZshCompletion {
     private static final String COMPLETE = """
             _overlay_node() {
@@ -15,7 +15,7 @@ final class ZshCompletion {
                 fi
                 _overlay_node_entries ''
                 for ((i = 2; i < CURRENT; i++)); do
-                    if [[ $words[i] == -- ]]; then # another program's words follow
+                    if [[ $words[i] == -- ]]; then # the remaining words belong to another program
                         shift $i words
                         ((CURRENT -= i))
                         _normal
@@ -40,7 +40,7 @@ final class ZshCompletion {
                 *) compadd -- ${=takes} ;;
                 esac
             }
-            # In a directory of fpath this file is the function; with "source" it has to be made known.
+            # When autoloaded from fpath, this file is the completion function; when sourced, it registers the function.
             if [[ $funcstack[1] == _overlay-node ]]; then
                 _overlay_node "$@"
             else
@@ -52,7 +52,7 @@ final class ZshCompletion {
 
     static String script(Map<String, List<String>> table) {
         return "#compdef overlay-node\n"
-                + "# Completion of overlay-node for zsh. \"overlay-node completion --help\" says where this belongs.\n"
+                + "# zsh completion for overlay-node. See \"overlay-node completion --help\" for how to install it.\n"
                 + BashCompletion.entries(table) + COMPLETE;
     }
 }

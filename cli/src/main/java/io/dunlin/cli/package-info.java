@@ -1,6 +1,7 @@
 /**
- * The command line of {@code overlay-node}: one class per command. A command returns its exit code; what a user can put right is a {@link
- * io.dunlin.daemon.errors.BadInput}, one line on standard error and exit code 2.
+ * The {@code overlay-node} command line, with one class per command. A command returns its exit code. An error that the
+ * user can correct is a {@link io.dunlin.daemon.errors.BadInput}, which is reported as one line on standard error with
+ * exit code 2.
  */
 @NullMarked
 package io.dunlin.cli;
