@@ -100,7 +100,7 @@ final class GatewayNodeProcess implements AutoCloseable {
                 lab.path("w3").toString(),
                 lab.path("c1").toString()));
         JavaProgram.await(started.output, "endpoint \"c1\": network \"closed\" is internal");
-        JavaProgram.await(started.output, "endpoint \"own\" is in the network namespace of the node");
+        JavaProgram.await(started.output, "endpoint \"own\" is in the node's own network namespace");
         JavaProgram.await(started.output, READY);
         return started;
     }

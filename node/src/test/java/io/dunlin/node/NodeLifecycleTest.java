@@ -131,11 +131,12 @@ class NodeLifecycleTest {
     void badConfigurationsStartNothing() {
         assertThatThrownBy(() -> OverlayNode.start(NodeConfig.named("bare")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("node \"bare\" has no data-path address: give the one other nodes reach it by");
+                .hasMessage(
+                        "node \"bare\" has no data-path address: specify the address at which other nodes reach it");
         assertThatThrownBy(() -> OverlayNode.start(NodeConfig.named("afar").dataPath("203.0.113.7")))
                 .isInstanceOf(IOException.class)
                 .hasMessage(
-                        "no interface of this host has the data-path address 203.0.113.7: 'ip address' lists those there are");
+                        "no interface of this host has the data-path address 203.0.113.7: run 'ip address' to list the available addresses");
         assertThat(isRunning("dunlin-afar")).isFalse();
     }
 

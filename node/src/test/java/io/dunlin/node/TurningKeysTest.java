@@ -166,7 +166,7 @@ class TurningKeysTest {
             assertThat(node.keys()).isEmpty();
             assertThatThrownBy(node::rotateKeys)
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("gossips encrypted");
+                    .hasMessageContaining("key rotation requires encrypted gossip");
         }
     }
 }

@@ -95,7 +95,7 @@ class AddressBytesTest {
                 .as("host bits")
                 .isEmpty();
         assertThat(NetworkRecord.decode(bytes(NETWORK.replace("0a00000018", "0a0000001f"))))
-                .as("no room for a gateway and an endpoint")
+                .as("too small for a gateway and an endpoint")
                 .isEmpty();
         assertThat(NetworkRecord.decode(bytes(NETWORK.replace("026e31", "022f31"))))
                 .as("an owner that is no node's name")
@@ -220,7 +220,7 @@ class AddressBytesTest {
     void refusesAddressesOfANetworkThatIsNone() {
         byte[] bytes = LedgerFormat.encode(Map.of("a", NETWORK_RECORD), Map.of("b", Map.of()), new byte[0]);
         assertThatThrownBy(() -> LedgerFormat.decode(bytes))
-                .hasMessageStartingWith("malformed, though its sum is right: ")
+                .hasMessageStartingWith("malformed despite a valid checksum: ")
                 .hasMessageEndingWith("addresses for unknown network b");
     }
 
@@ -240,9 +240,9 @@ class AddressBytesTest {
                 .hasMessage("not an address allocation file: wrong magic number");
         byte[] later = whole.clone();
         later[8] = 2;
-        assertThatThrownBy(() -> LedgerFormat.decode(later)).hasMessage("version 2 is not known, 1 is");
+        assertThatThrownBy(() -> LedgerFormat.decode(later)).hasMessage("unsupported version 2: expected 1");
         byte[] damaged = whole.clone();
         damaged[60] ^= 1;
-        assertThatThrownBy(() -> LedgerFormat.decode(damaged)).hasMessage("torn or damaged: its sum is wrong");
+        assertThatThrownBy(() -> LedgerFormat.decode(damaged)).hasMessage("truncated or damaged: checksum mismatch");
     }
 }

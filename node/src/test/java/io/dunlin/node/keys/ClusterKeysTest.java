@@ -243,7 +243,7 @@ class ClusterKeysTest {
                 .isEmpty();
         failed.clear();
         station("a").thread.tick.run();
-        assertThat(station("a").keys.missing()).contains("keys with c");
+        assertThat(station("a").keys.missing()).contains("key agreement with c");
         pass(Duration.ofSeconds(3));
         assertThat(station("a").keys.missing()).isEmpty();
     }
