@@ -1,5 +1,5 @@
-# What a node answers on its control socket: curl --unix-socket /run/dunlin/NAME.sock http://node/v1/status
-# OpenApiTest holds this file against the code.
+# The control API of a node, served on its Unix domain socket: curl --unix-socket /run/dunlin/NAME.sock http://node/v1/status
+# OpenApiTest checks this file against the code.
 openapi: 3.1.0
 info:
   title: overlay-node
@@ -9,27 +9,27 @@ servers: [{url: http://node/v1}]
 paths:
   /status:
     get:
-      summary: "The node's problems, peers, networks, endpoints and services"
+      summary: "Returns the node's problems, peers, networks, endpoints and services"
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
+        '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
   /stats:
     get:
-      summary: "Packets and bytes by stage, drops by reason"
+      summary: "Returns packet and byte counters by stage, and drops by reason"
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
+        '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
   /metrics:
     get:
-      summary: "What the node measures, as text for Prometheus. GET /metrics, without /v1, answers the text alone"
+      summary: "Returns the metrics as Prometheus text inside JSON. GET /metrics, without /v1, returns only the text"
       parameters:
         - {name: format, in: query, schema: {type: string, enum: [openmetrics, prometheus]}}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
+        '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
   /trace:
     post:
-      summary: "The ways of the next packets, a line of JSON each"
+      summary: "Streams the path of each of the next packets as one line of JSON"
       requestBody:
         content:
           application/json:
@@ -39,35 +39,35 @@ paths:
               properties:
                 packets: {type: integer}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
+        '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
   /keys:
     get:
-      summary: "Where the keys of encrypted networks stand"
+      summary: "Returns the state of key rotation for encrypted networks"
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
+        '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
   /rotate:
     post:
-      summary: "Has the keys turn now"
+      summary: "Starts a key rotation and returns the state before it"
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
+        '200': {description: The state before the request, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
   /reveal:
     post:
-      summary: "Keys for Wireshark, only after run --unsafe-show-keys"
+      summary: "Returns the encryption keys for Wireshark. Requires run --unsafe-show-keys"
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
+        '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
   /pools:
     get:
-      summary: "How full pools and networks are"
+      summary: "Returns the usage of address pools and networks"
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
+        '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
   /reclaim:
     post:
-      summary: "Frees the addresses of a node that will not be back"
+      summary: "Releases the addresses of a node that has failed permanently"
       requestBody:
         content:
           application/json:
@@ -77,11 +77,11 @@ paths:
               properties:
                 node: {type: string}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
+        '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
   /reload:
     post:
-      summary: "Reads the node's file again"
+      summary: "Reloads the configuration file and returns the changes"
       requestBody:
         content:
           application/json:
@@ -90,26 +90,26 @@ paths:
               properties:
                 check: {type: boolean}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
+        '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
   /services:
     get:
-      summary: "All services that the node knows"
+      summary: "Lists the services that the node knows"
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /inspect-service:
     get:
-      summary: "One service"
+      summary: "Returns one service"
       parameters:
         - {name: network, in: query, schema: {type: string}}
         - {name: service, in: query, required: true, schema: {type: string}}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /create-service:
     post:
-      summary: "Makes a service"
+      summary: "Creates a service"
       requestBody:
         content:
           application/json:
@@ -122,11 +122,11 @@ paths:
                 publish: {type: array, items: {type: string}}
                 tasks: {$ref: '#/components/schemas/TaskChange'}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /update-service:
     post:
-      summary: "Changes what a service runs, and which ports of hosts lead to it"
+      summary: "Changes the tasks or the published ports of a service"
       requestBody:
         content:
           application/json:
@@ -141,20 +141,20 @@ paths:
                 tasks: {$ref: '#/components/schemas/TaskChange'}
                 rollback: {type: boolean}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /tasks:
     get:
-      summary: "The tasks that the swarm runs for a service"
+      summary: "Lists the tasks that the swarm runs for a service"
       parameters:
         - {name: service, in: query, required: true, schema: {type: string}}
         - {name: network, in: query, schema: {type: string}}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Tasks'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Tasks'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /task-output:
     post:
-      summary: "What the tasks of a service have printed, on whichever nodes they are"
+      summary: "Returns the output of a service's tasks on all nodes"
       requestBody:
         content:
           application/json:
@@ -164,22 +164,22 @@ paths:
               properties:
                 network: {type: string}
                 service: {type: string}
-                lines: {type: integer, description: "the last ones of each task; default: 10000"}
-                positions: {type: object, additionalProperties: {type: string}, description: "of earlier answers, by the ids of tasks: what follows them"}
+                lines: {type: integer, description: "The number of final lines to return for each task. Default: 10000"}
+                positions: {type: object, additionalProperties: {type: string}, description: "Positions from an earlier response, by task ID. Only the output after them is returned"}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object, properties: {tasks: {type: array, items: {$ref: '#/components/schemas/Output'}}}}}}}
+        '200': {description: The current state, content: {application/json: {schema: {type: object, properties: {tasks: {type: array, items: {$ref: '#/components/schemas/Output'}}}}}}}
         default: {$ref: '#/components/responses/Refused'}
   /secrets:
     get:
-      summary: "The secrets of the swarm, or one of them"
+      summary: "Lists the swarm's secrets, or only the given one"
       parameters:
         - {name: secret, in: query, schema: {type: string}}
       responses:
-        '200': {description: without their content, content: {application/json: {schema: {$ref: '#/components/schemas/Secrets'}}}}
+        '200': {description: The secrets without their content, content: {application/json: {schema: {$ref: '#/components/schemas/Secrets'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /create-secret:
     post:
-      summary: "Has the swarm keep a secret"
+      summary: "Creates a secret"
       requestBody:
         content:
           application/json:
@@ -190,7 +190,7 @@ paths:
                 secret: {type: string}
                 data: {type: string, format: byte}
       responses:
-        '200': {description: without their content, content: {application/json: {schema: {$ref: '#/components/schemas/Secrets'}}}}
+        '200': {description: The secrets without their content, content: {application/json: {schema: {$ref: '#/components/schemas/Secrets'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /remove-secret:
     post:
@@ -204,7 +204,7 @@ paths:
               properties:
                 secret: {type: string}
       responses:
-        '200': {description: without their content, content: {application/json: {schema: {$ref: '#/components/schemas/Secrets'}}}}
+        '200': {description: The secrets without their content, content: {application/json: {schema: {$ref: '#/components/schemas/Secrets'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /remove-service:
     post:
@@ -219,11 +219,11 @@ paths:
                 network: {type: string}
                 service: {type: string}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
+        '200': {description: The state before the request, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /drain:
     post:
-      summary: "Gives a backend no new connections, or new ones again"
+      summary: "Stops or resumes sending new connections to a backend"
       requestBody:
         content:
           application/json:
@@ -237,19 +237,19 @@ paths:
                 millis: {type: integer}
                 resume: {type: boolean}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /networks:
     get:
-      summary: "The networks that the node takes part in; on a manager all of the swarm"
+      summary: "Lists the networks that the node is attached to, or on a manager all networks of the swarm"
       parameters:
         - {name: network, in: query, schema: {type: string}}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Networks'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Networks'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /create-network:
     post:
-      summary: "Makes a network"
+      summary: "Creates a network"
       requestBody:
         content:
           application/json:
@@ -259,11 +259,11 @@ paths:
               properties:
                 network: {$ref: '#/components/schemas/NewNetwork'}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Networks'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Networks'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /remove-network:
     post:
-      summary: "Leaves a network; a manager removes it"
+      summary: "Detaches the node from a network, or on a manager removes the network from the swarm"
       requestBody:
         content:
           application/json:
@@ -274,19 +274,19 @@ paths:
                 network: {type: string}
                 force: {type: boolean}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Networks'}}}}
+        '200': {description: The state before the request, content: {application/json: {schema: {$ref: '#/components/schemas/Networks'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /endpoints:
     get:
-      summary: "The node's endpoints"
+      summary: "Lists the node's endpoints"
       parameters:
         - {name: network, in: query, schema: {type: string}}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Endpoints'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Endpoints'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /attach-endpoint:
     post:
-      summary: "Attaches a workload"
+      summary: "Attaches a workload to a network"
       requestBody:
         content:
           application/json:
@@ -297,11 +297,11 @@ paths:
                 network: {type: string}
                 endpoint: {$ref: '#/components/schemas/NewEndpoint'}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Endpoints'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Endpoints'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /forward:
     post:
-      summary: "Leads a port of the host to a workload for as long as the connection lasts: a line of JSON first, and one for each trouble. Without listen: a Unix domain socket for the node's user; without to: a SOCKS proxy"
+      summary: "Forwards a host port to a workload while this connection stays open. The first line of JSON has the listen address, and each further line reports a failed connection. Without listen, the node listens on a Unix domain socket that only its user can access; without to, it acts as a SOCKS proxy"
       requestBody:
         content:
           application/json:
@@ -313,11 +313,11 @@ paths:
                 to: {type: string, description: "NAME:PORT"}
                 udp: {type: boolean}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {type: object}}}}
+        '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}
   /detach-endpoint:
     post:
-      summary: "Detaches a workload"
+      summary: "Detaches a workload from a network"
       requestBody:
         content:
           application/json:
@@ -328,17 +328,17 @@ paths:
                 network: {type: string}
                 endpoint: {type: string}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Endpoints'}}}}
+        '200': {description: The state before the request, content: {application/json: {schema: {$ref: '#/components/schemas/Endpoints'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /swarm:
     get:
-      summary: "The node's place in its swarm"
+      summary: "Returns the node's identity and role in its swarm"
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /swarm-init:
     post:
-      summary: "Begins a swarm"
+      summary: "Initializes a swarm"
       requestBody:
         content:
           application/json:
@@ -353,11 +353,11 @@ paths:
                 maskLength: {type: integer}
                 forceNewCluster: {type: boolean}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /swarm-join:
     post:
-      summary: "Joins a swarm. On a member it needs no token, and updates where the managers are"
+      summary: "Joins a swarm. On a node that is already a member, it needs no token and updates the managers' addresses"
       requestBody:
         content:
           application/json:
@@ -372,7 +372,7 @@ paths:
                 dataPath: {type: string}
                 dataPathPort: {type: integer}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /swarm-leave:
     post:
@@ -385,11 +385,11 @@ paths:
               properties:
                 force: {type: boolean}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
+        '200': {description: The state before the request, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /swarm-token:
     post:
-      summary: "What nodes join the swarm with"
+      summary: "Returns a join token, optionally after rotating it"
       requestBody:
         content:
           application/json:
@@ -400,11 +400,11 @@ paths:
                 role: {type: string}
                 rotate: {type: boolean}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /swarm-ca:
     post:
-      summary: "The swarm's root, which may be replaced, and how long certificates hold"
+      summary: "Returns the swarm's root CA, optionally after rotating it or setting the validity of node certificates"
       requestBody:
         content:
           application/json:
@@ -414,11 +414,11 @@ paths:
                 rotate: {type: boolean}
                 certificateSeconds: {type: integer}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Trust'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Trust'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /swarm-backup:
     post:
-      summary: "Keeps the swarm in a new file"
+      summary: "Writes a backup of the swarm to a new file"
       requestBody:
         content:
           application/json:
@@ -428,11 +428,11 @@ paths:
               properties:
                 file: {type: string}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /swarm-restore:
     post:
-      summary: "Begins again with a swarm that a file has"
+      summary: "Restores a swarm from a backup"
       requestBody:
         content:
           application/json:
@@ -446,15 +446,15 @@ paths:
                 dataPath: {type: string}
                 dataPathPort: {type: integer}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /nodes:
     get:
-      summary: "The swarm's nodes"
+      summary: "Lists the swarm's nodes, or only the given one"
       parameters:
         - {name: node, in: query, schema: {type: string}}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Nodes'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Nodes'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /update-node:
     post:
@@ -473,7 +473,7 @@ paths:
                 withoutLabels: {type: array, items: {type: string}}
                 force: {type: boolean}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Nodes'}}}}
+        '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Nodes'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /remove-node:
     post:
@@ -488,12 +488,12 @@ paths:
                 node: {type: string}
                 force: {type: boolean}
       responses:
-        '200': {description: as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Nodes'}}}}
+        '200': {description: The state before the request, content: {application/json: {schema: {$ref: '#/components/schemas/Nodes'}}}}
         default: {$ref: '#/components/responses/Refused'}
 components:
   responses:
     Refused:
-      description: why not
+      description: The reason why the request was rejected or failed
       content: {application/json: {schema: {type: object, properties: {error: {type: string}}}}}
   schemas:
     Labels: {type: object, additionalProperties: {type: string}}
@@ -596,7 +596,7 @@ components:
         kind: {type: string, enum: [program, image]}
         runs: {type: array, items: {type: string}}
         running: {type: integer}
-        replicas: {type: integer, description: "missing: one on every node"}
+        replicas: {type: integer, description: "The desired number of tasks, or null for one on every node"}
         constraints: {type: array, items: {type: string}}
         waitsFor: {type: string}
         secrets: {type: array, items: {type: string}}
@@ -636,20 +636,20 @@ components:
         position: {type: string}
     TaskChange:
       type: object
-      description: "A new service has an image or a program. For one that is there, what is missing stays as it is"
+      description: "A new service needs either an image or a program. In an update, absent fields keep their values"
       properties:
         program: {type: array, items: {type: string}}
         image: {type: string}
         arguments: {type: array, items: {type: string}}
         environment: {type: array, items: {type: string}, description: "NAME=VALUE"}
         withoutEnvironment: {type: array, items: {type: string}}
-        force: {type: boolean, description: "replaces tasks also if nothing else changes, and fetches images again"}
+        force: {type: boolean, description: "Replaces the tasks, and pulls the image again, even if nothing else changes"}
         directory: {type: string}
         user: {type: string}
         mounts: {type: array, items: {type: string}, description: "/on/the/host:/inside[:ro]"}
-        withoutMounts: {type: array, items: {type: string}, description: "the paths inside"}
+        withoutMounts: {type: array, items: {type: string}, description: "The target paths of the mounts to remove"}
         secrets: {type: array, items: {type: string}, description: "NAME, or source=NAME,target=FILE,uid=0,gid=0,mode=0400"}
-        withoutSecrets: {type: array, items: {type: string}, description: "their names"}
+        withoutSecrets: {type: array, items: {type: string}, description: "The names of the secrets to remove"}
         cpus: {type: string}
         memory: {type: string}
         stopSignal: {type: string}

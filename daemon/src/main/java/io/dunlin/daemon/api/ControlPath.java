@@ -12,28 +12,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Where a node's control socket is. */
+/** Locates the control sockets of nodes. */
 public final class ControlPath {
-    /** sockaddr_un's sun_path less its final zero (unix(7)), and less what the socket's first, hidden place takes more than its last. */
+    /**
+     * The size of {@code sun_path} (unix(7)) without its terminating zero, minus the extra length of the hidden path at
+     * which the socket is first bound.
+     */
     private static final int LONGEST = 107 - SocketFile.HIDDEN_PLACE_LENGTH;
 
     private ControlPath() {}
 
-    /** The socket of the node {@code name} unless its file says otherwise: {@code ${XDG_RUNTIME_DIR:-/run}/dunlin/NAME.sock}. */
+    /** Returns the default path of a node's socket: {@code ${XDG_RUNTIME_DIR:-/run}/dunlin/NAME.sock}. */
     public static Path of(String name, Map<String, String> environment) {
         return directory(environment).resolve(name + ".sock");
     }
 
-    /** Where the control sockets are that no file moved elsewhere. */
+    /** Returns the default directory of control sockets. */
     public static Path directory(Map<String, String> environment) {
         String runtime = environment.getOrDefault("XDG_RUNTIME_DIR", "");
         return Path.of(runtime.isBlank() ? "/run" : runtime, "dunlin");
     }
 
     /**
-     * The control sockets in a directory at which nodes listen. Those that killed nodes left are removed.
+     * Returns the control sockets on which a node is listening, and deletes the stale ones that killed nodes left
+     * behind.
      *
-     * @param directory of control sockets alone: {@link #directory}
+     * @param directory a directory that holds only control sockets, such as {@link #directory}
      */
     public static List<Path> live(Path directory) throws IOException {
         var live = new ArrayList<Path>();
@@ -46,7 +50,7 @@ public final class ControlPath {
                 }
             }
         } catch (NoSuchFileException e) {
-            // no node has run here yet
+            // No node has run on this host yet.
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
@@ -54,15 +58,16 @@ public final class ControlPath {
     }
 
     /**
-     * The path made absolute.
+     * Returns the path in absolute form.
      *
-     * @throws BadInput it is longer than the kernel takes
+     * @throws BadInput if the path is too long for a Unix domain socket
      */
     public static Path checked(Path path) {
         int bytes = path.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8).length;
         if (bytes > LONGEST) {
-            throw new BadInput("control socket path " + path + " has " + bytes + " bytes: allowed are " + LONGEST
-                    + ": name a shorter one (\"control\" in the node's file)");
+            throw new BadInput(
+                    "control socket path " + path + " is too long: it has " + bytes + " bytes, and the maximum is "
+                            + LONGEST + " (set a shorter one with \"control\" in the configuration file)");
         }
         return path.toAbsolutePath();
     }

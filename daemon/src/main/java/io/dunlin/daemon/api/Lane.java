@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Limits how many requests of one kind are executed and answered at a time, and with that the memory of their answers. Further requests wait in the
- * order of their arrival. While one waits, a client that does not read its answer is disconnected. Thread-safe.
+ * Limits how many requests of one kind are executed at a time, which also bounds the memory of their replies. Further
+ * requests wait in order of arrival. While one is waiting, any client that does not read its reply is disconnected.
+ * Thread-safe.
  */
 final class Lane {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -22,14 +23,14 @@ final class Lane {
     private final Semaphore permits;
     private final Set<SocketChannel> holders = ConcurrentHashMap.newKeySet();
 
-    /** Held by the first in line, so that polling for stalled clients does not cost it its place. */
+    /** Held by the first waiting request, so that it keeps its position while it polls for stalled clients. */
     private final ReentrantLock head = new ReentrantLock(true);
 
     Lane(int width) {
         this.permits = new Semaphore(width);
     }
 
-    /** Waits for a place, which the caller must give up by {@link #leave}. */
+    /** Waits for a permit, which the caller must release with {@link #leave}. */
     void enter(LocalServer server, SocketChannel connection) throws IOException {
         head.lock();
         try {
@@ -51,7 +52,7 @@ final class Lane {
         }
     }
 
-    /** Takes a place only if one is free. */
+    /** Acquires a permit if one is free, and returns whether it did. */
     boolean tryEnter(SocketChannel connection) {
         return permits.tryAcquire() && holders.add(connection);
     }

@@ -1,6 +1,9 @@
 package io.dunlin.daemon.errors;
 
-/** What a user gave and can put right: its message is one line that says what was given, what is allowed, and what to do. */
+/**
+ * Signals a mistake that the user can correct. The message is one line that names the given value, the expected one and
+ * the remedy.
+ */
 public final class BadInput extends RuntimeException {
     private static final long serialVersionUID = 1;
 

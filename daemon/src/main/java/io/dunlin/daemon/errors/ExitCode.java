@@ -1,6 +1,6 @@
 package io.dunlin.daemon.errors;
 
-/** What every command's exit code means; also in each command's help. */
+/** The exit codes of all commands, which each command's help also lists. */
 public final class ExitCode {
     public static final int OK = 0;
     public static final int FAILED = 1;

@@ -4,9 +4,9 @@ import io.dunlin.gossip.wire.PrintableText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 
-/** Text from outside (a file, another program, an exception) as one printable line. */
+/** Converts untrusted text, from a file, another program or an exception, to one printable line. */
 public final class OneLine {
-    /** Longer ones are cut: a message is to be read, not paged through. */
+    /** The number of characters after which a line is truncated. */
     private static final int LONGEST = 600;
 
     private OneLine() {}
@@ -16,7 +16,8 @@ public final class OneLine {
         text.strip().codePoints().forEach(c -> {
             if (isInvisible(c)) {
                 line.append(
-                        "<U+%04X>".formatted(c)); // such as a no-break space from a web page, which looks like a blank
+                        // For example, a no-break space copied from a web page looks like a space.
+                        "<U+%04X>".formatted(c));
             } else if (!Character.isISOControl(c)) {
                 line.appendCodePoint(c);
             } else if (!line.isEmpty() && line.charAt(line.length() - 1) != ' ') {
@@ -27,13 +28,13 @@ public final class OneLine {
     }
 
     /**
-     * JSON whose text a terminal shows and does not obey: what is not {@linkplain PrintableText printable} in it, of which the format itself escapes only
-     * a part, is written as its number.
+     * Makes JSON safe to print on a terminal. JSON escapes only some control characters, so this method escapes every
+     * other character that is not {@linkplain PrintableText printable}.
      */
     public static String json(String json) {
         var safe = new StringBuilder(json.length());
         json.chars().forEach(c -> {
-            if (c == '\n' || c == '\r' || PrintableText.isPrintable((char) c)) { // of JSON that is indented
+            if (c == '\n' || c == '\r' || PrintableText.isPrintable((char) c)) { // Line breaks come from indentation.
                 safe.append((char) c);
             } else {
                 safe.append("\\u%04x".formatted(c));
@@ -46,12 +47,12 @@ public final class OneLine {
         return c != ' ' && (Character.isSpaceChar(c) || Character.getType(c) == Character.FORMAT);
     }
 
-    /** Why a file could not be read or written, for a message that has the file's name already. */
+    /** Returns the reason why a file could not be read or written, for a message that already names the file. */
     public static String reason(IOException failure) {
         return failure instanceof AccessDeniedException ? "permission denied" : of(failure);
     }
 
-    /** What is to be said of a failure: its message, or its kind where it has none. */
+    /** Returns the message of a failure as one line, or its class name if it has no message. */
     public static String of(Throwable failure) {
         String message = failure.getMessage();
         return message == null || message.isBlank() ? failure.getClass().getSimpleName() : of(message);

@@ -5,18 +5,18 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** "Did you mean …?" for a word that is none of those known. */
+/** Finds the suggestion for a "did you mean" message. */
 public final class Suggestion {
     private Suggestion() {}
 
-    /** The known word that at most a third of the letters set apart from the given one. */
+    /** Returns the closest known word, provided that its edit distance is at most 1 or a third of its length. */
     public static Optional<String> of(String given, Collection<String> known) {
         return known.stream()
                 .filter(word -> distance(given, word) <= Math.max(1, word.length() / 3))
                 .min(Comparator.comparingInt(word -> distance(given, word)));
     }
 
-    /** Levenshtein's distance, upper and lower case alike. */
+    /** Returns the Levenshtein distance, ignoring case. */
     private static int distance(String a, String b) {
         String from = a.toLowerCase(Locale.ROOT);
         String to = b.toLowerCase(Locale.ROOT);

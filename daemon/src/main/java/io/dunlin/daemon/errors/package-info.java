@@ -1,4 +1,4 @@
-/** How a command ends: exit codes, and failures told in one line. */
+/** Exit codes and one-line error messages, shared by the daemon and the command line. */
 @NullMarked
 package io.dunlin.daemon.errors;
 

@@ -8,7 +8,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints that a node has, or is to have, as they travel. */
+/** The endpoints of a node, including those that are waiting to be attached. */
 public record EndpointsReply(List<Endpoint> endpoints) {
     public EndpointsReply {
         endpoints = List.copyOf(endpoints);
@@ -17,11 +17,12 @@ public record EndpointsReply(List<Endpoint> endpoints) {
     /**
      * An endpoint.
      *
-     * @param addresses those that it has, or is to have; none where they are still to be granted
-     * @param device empty: it has none, and is in the memory of the node's own program
-     * @param namespace of its workload; null: given by {@code pid}, or the node's own
-     * @param madeBy file, command or docker
-     * @param waitsFor why it is not attached; null if it is
+     * @param addresses the endpoint's addresses; empty while they have yet to be allocated
+     * @param device the interface name, or empty for an in-memory endpoint
+     * @param namespace the path of the workload's network namespace, or null if {@code pid} identifies it or it is the
+     *     node's own
+     * @param madeBy the source of the endpoint: {@code file}, {@code command} or {@code docker}
+     * @param waitsFor the reason why the endpoint is not attached, or null if it is
      */
     public record Endpoint(
             String network,
@@ -47,16 +48,16 @@ public record EndpointsReply(List<Endpoint> endpoints) {
         }
 
         /**
-         * An endpoint that is wanted, as it is now.
+         * Describes an endpoint of the desired state.
          *
-         * @param spec with the addresses that it has
+         * @param spec the endpoint's specification, with the addresses allocated so far
          */
         public static Endpoint of(
                 String network, DesiredNetwork.Endpoint wanted, EndpointSpec spec, @Nullable String waitsFor) {
             return of(network, spec, wanted.origin().equals(Origin.COMMAND) ? "command" : "file", waitsFor);
         }
 
-        /** A container, which Docker has attached. */
+        /** Describes the endpoint of a container that Docker has attached. */
         public static Endpoint ofDocker(String network, EndpointSpec spec) {
             return of(network, spec, "docker", null);
         }

@@ -4,12 +4,12 @@ import io.dunlin.node.KeysStatus;
 import java.util.List;
 
 /**
- * Where the keys of encrypted networks stand, as it travels.
+ * The state of key rotation for encrypted networks.
  *
- * @param epoch of the newest; 0: there is none yet
- * @param due when another follows, RFC 3339
- * @param waitingFor nodes that have not followed yet
- * @param peers nodes that can be sent to, encrypted
+ * @param epoch the epoch of the newest key, or 0 if there is no key yet
+ * @param due the time of the next rotation (RFC 3339)
+ * @param waitingFor the nodes that have not yet completed the current rotation
+ * @param peers the number of nodes to which encrypted packets can be sent
  */
 public record KeysReply(long epoch, String due, List<String> waitingFor, int peers) {
     public KeysReply {

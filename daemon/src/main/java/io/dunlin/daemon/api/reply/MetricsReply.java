@@ -1,8 +1,9 @@
 package io.dunlin.daemon.api.reply;
 
 /**
- * What a node measures, as it travels.
+ * The metrics of a node.
  *
- * @param text in one of Prometheus' formats; {@code GET /metrics} answers it as it is
+ * @param text the metrics in the Prometheus or OpenMetrics text format, which {@code GET /metrics} returns without the
+ *     JSON wrapper
  */
 public record MetricsReply(String text) {}

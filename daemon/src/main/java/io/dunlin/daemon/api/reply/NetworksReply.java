@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The networks that a node takes part in, as they travel. */
+/** The networks that a node is attached to, or on a manager all networks of the swarm. */
 public record NetworksReply(List<Network> networks) {
     public NetworksReply {
         networks = List.copyOf(networks);
@@ -20,10 +20,12 @@ public record NetworksReply(List<Network> networks) {
     /**
      * A network.
      *
-     * @param mtu the largest inner packet; of a swarm's network the underlay's MTU, or 0 where each node takes its own
-     * @param endpoints how many endpoints the node has in it; on a manager those of all nodes
-     * @param madeBy file, command or swarm
-     * @param swarm what a swarm's managers know of it; null: the node has it from its file or a command
+     * @param mtu the size of the largest inner packet in bytes; for a swarm network the underlay's MTU, or 0 if each
+     *     node uses its own
+     * @param endpoints the number of endpoints on this node, or on all nodes if a manager replies
+     * @param madeBy the source of the network: {@code file}, {@code command} or {@code swarm}
+     * @param swarm the details that the managers keep, or null if the network comes from the configuration file or a
+     *     command
      */
     public record Network(
             String name,
@@ -41,7 +43,7 @@ public record NetworksReply(List<Network> networks) {
             subnets = List.copyOf(subnets);
         }
 
-        /** Whether it has that name, in whatever case, or that id. */
+        /** Returns whether the network has the given ID or, ignoring case, the given name. */
         public boolean isCalled(String nameOrId) {
             return name.equalsIgnoreCase(nameOrId)
                     || swarm != null && swarm.id().equals(nameOrId);
@@ -81,7 +83,7 @@ public record NetworksReply(List<Network> networks) {
         }
     }
 
-    /** A network of a swarm. */
+    /** The details of a swarm network that only managers know. */
     public record OfSwarm(
             String id, boolean attachable, boolean ingress, Map<String, String> labels, List<Attached> attached) {
         public OfSwarm {
@@ -90,7 +92,7 @@ public record NetworksReply(List<Network> networks) {
         }
     }
 
-    /** An endpoint that has addresses in a network of a swarm. */
+    /** An endpoint that has addresses in a swarm network. */
     public record Attached(String node, String endpoint, List<String> addresses) {
         public Attached {
             addresses = List.copyOf(addresses);

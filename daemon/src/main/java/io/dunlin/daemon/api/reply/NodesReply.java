@@ -10,9 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON form of a swarm's nodes.
+ * The nodes of a swarm.
  *
- * @param problems the health report of the manager that was asked; null in answers about single nodes
+ * @param problems the health report of the replying manager, or null in a reply about a single node
  */
 public record NodesReply(
         List<Node> nodes,
@@ -27,15 +27,15 @@ public record NodesReply(
     }
 
     /**
-     * A node.
+     * A member of the swarm.
      *
-     * @param isSelf whether it is the one that was asked
-     * @param status ready or down, as gossip finds it
-     * @param availability active, pause or drain
-     * @param role worker or manager
-     * @param managerStatus leader, reachable or unreachable; empty for workers
-     * @param address where a manager is reached; empty for workers
-     * @param since when it joined, by ISO 8601
+     * @param isSelf whether this is the replying node
+     * @param status {@code ready} or {@code down}, according to the gossip failure detector
+     * @param availability {@code active}, {@code pause} or {@code drain}
+     * @param role {@code worker} or {@code manager}
+     * @param managerStatus {@code leader}, {@code reachable} or {@code unreachable}; empty for a worker
+     * @param address the address of a manager; empty for a worker
+     * @param since the time at which the node joined (ISO 8601)
      */
     public record Node(
             String id,

@@ -2,17 +2,18 @@ package io.dunlin.daemon.api.reply;
 
 import java.util.List;
 
-/** What the tasks of a service have printed, as it travels. */
+/** The output of a service's tasks. */
 public record OutputReply(List<Output> tasks) {
     public OutputReply {
         tasks = List.copyOf(tasks);
     }
 
     /**
-     * What one task has printed.
+     * The output of one task.
      *
-     * @param name such as web.1
-     * @param position behind the text: given back it brings what follows
+     * @param name the task's name, such as {@code web.1}
+     * @param position an opaque position after the text; a later request that passes it receives the output that
+     *     follows
      */
     public record Output(String id, String name, String node, String text, String position) {}
 }

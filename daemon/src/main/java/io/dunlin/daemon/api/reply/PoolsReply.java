@@ -5,10 +5,10 @@ import io.dunlin.node.PoolsStatus;
 import java.util.List;
 
 /**
- * How full pools and networks are, as it travels.
+ * The usage of address pools and networks.
  *
- * @param pools of subnets and VNIs: what is out of circulation at this node
- * @param networks those that the node knows of
+ * @param pools the subnet and VNI pools, as this node sees them
+ * @param networks the networks that the node knows
  */
 public record PoolsReply(List<Figures> pools, List<Network> networks) {
     public PoolsReply {
@@ -16,7 +16,10 @@ public record PoolsReply(List<Figures> pools, List<Network> networks) {
         networks = List.copyOf(networks);
     }
 
-    /** Numbers are texts, as some have no room in what scripts take for numbers. */
+    /**
+     * The usage of one pool. The numbers are strings, because those of IPv6 pools exceed the range that JSON parsers
+     * represent exactly.
+     */
     public record Figures(String pool, String size, String granted, String quarantined, String longestFreeRun) {
         static Figures of(Usage usage) {
             return new Figures(
@@ -29,9 +32,9 @@ public record PoolsReply(List<Figures> pools, List<Network> networks) {
     }
 
     /**
-     * A network.
+     * A network and the usage of its addresses.
      *
-     * @param usage of its subnets, where this node is the owner; else empty
+     * @param usage the usage of each subnet if this node owns the network; otherwise empty
      */
     public record Network(
             String name,

@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** How a service is reached from outside the overlay, in Docker's words: scripts find {@code .Endpoint.Ports} where they look for it. */
+/**
+ * The published ports of a service. The field names are Docker's, so that scripts which read {@code .Endpoint.Ports}
+ * work unchanged.
+ */
 public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
     static final String NAME = "Endpoint";
 
@@ -20,14 +23,15 @@ public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
     }
 
     /**
-     * One port.
+     * A published port. The fields from {@code proxy} on are extensions that Docker does not have.
      *
-     * @param protocol tcp or udp
-     * @param mode ingress or host
-     * @param address of the host that has it; null: all addresses of all hosts
-     * @param proxy version of the PROXY protocol header that backends get, v1 or v2; null: none. This and what follows are not Docker's
+     * @param protocol the transport protocol, such as {@code tcp}
+     * @param mode {@code ingress} or {@code host}
+     * @param address the host address on which the port is published, or null for all addresses of all hosts
+     * @param proxy the version of the PROXY protocol header that backends receive, {@code v1} or {@code v2}, or null
+     *     for none
      * @param snat whether backends see the node's address instead of the client's
-     * @param balancers ranges of load balancers that name their clients by a PROXY protocol header
+     * @param balancers the address ranges of load balancers that identify their clients with a PROXY protocol header
      */
     public record Port(
             @JsonProperty("Protocol") String protocol,
@@ -45,7 +49,8 @@ public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
 
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> balancers) {
         public Port {
-            balancers = balancers == null ? List.of() : List.copyOf(balancers); // nodes leave an empty list out
+            // An empty list is absent from the JSON.
+            balancers = balancers == null ? List.of() : List.copyOf(balancers);
         }
 
         static Port of(PublishedPort port) {

@@ -9,14 +9,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a reload of the node's file did, or would do, as it travels.
+ * The changes that reloading the configuration file made, or would make.
  *
- * @param needsRestart keys of the file whose new values a restart brings
- * @param waiting what is not up yet
+ * @param needsRestart the configuration keys whose new values take effect only after a restart
+ * @param waiting the items that are not up yet
  */
 public record ReloadReply(
         List<Item> removed, List<Item> added, List<Item> changed, List<String> needsRestart, List<Item> waiting) {
-    /** More are counted and not named, for people. */
+    /** The number of items of each kind that {@link #lines} lists; the rest are only counted. */
     private static final int MOST_NAMED = 20;
 
     public ReloadReply {
@@ -28,10 +28,10 @@ public record ReloadReply(
     }
 
     /**
-     * A network, or something in one.
+     * A network, or an item in a network.
      *
-     * @param kind network, endpoint, remote or service
-     * @param why it is not up; null unless it waits
+     * @param kind {@code network}, {@code endpoint}, {@code remote} or {@code service}
+     * @param why the reason why the item is not up, or null if it is not waiting
      */
     public record Item(
             String kind,
@@ -65,7 +65,9 @@ public record ReloadReply(
         return items.stream().map(item -> Item.of(item, null)).toList();
     }
 
-    /** For people. */
+    /**
+     * Returns a human-readable summary. The daemon logs it after a reload, and the {@code reload} command prints it.
+     */
     public List<String> lines() {
         var lines = new ArrayList<String>();
         add(lines, "removed: ", removed);

@@ -4,13 +4,13 @@ import io.dunlin.swarm.SwarmSecret;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** Secrets of a swarm as they travel: never with their content. */
+/** The metadata of a swarm's secrets. A reply never contains their content. */
 public record SecretsReply(List<Secret> secrets) {
     public SecretsReply {
         secrets = List.copyOf(secrets);
     }
 
-    /** A secret, with the time of its making by RFC 3339. */
+    /** A secret, with its creation time in RFC 3339 format. */
     public record Secret(String id, String name, String created) {}
 
     public static SecretsReply of(List<SwarmSecret> secrets) {

@@ -17,12 +17,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services that a node knows, as they travel.
+ * The services that a node knows.
  *
- * @param services by network, then by name
+ * @param services the services, ordered by network and then by name
  */
 public record ServicesReply(List<Service> services) {
-    /** The maker of services that managers decided on. No node can have this name. */
+    /** The {@code maker} of a service that the managers created. It is not a valid node name. */
     public static final String SWARM = "the swarm";
 
     public ServicesReply {
@@ -32,14 +32,14 @@ public record ServicesReply(List<Service> services) {
     /**
      * A service.
      *
-     * @param mode vip or dnsrr
-     * @param ports as they are given: 80:8080/tcp; none: all
-     * @param strategy round-robin, least-flows or client-hash
-     * @param health as it is given; null: backends are healthy as long as they are attached
-     * @param maker the node that made it
-     * @param nodes those that tell of it
-     * @param endpoint how it is reached from outside the overlay; null: the node that was asked knows nothing of that
-     * @param tasks what the swarm runs for it; null: nothing
+     * @param mode {@code vip} or {@code dnsrr}
+     * @param ports the service's ports, such as {@code 80:8080/tcp}; empty for all ports
+     * @param strategy {@code round-robin}, {@code least-flows} or {@code client-hash}
+     * @param health the health check, or null if every attached backend counts as healthy
+     * @param maker the node that created the service, or {@link #SWARM}
+     * @param nodes the nodes that announce the service
+     * @param endpoint the published ports, or null if the replying node's version does not report them
+     * @param tasks the tasks that the swarm runs for the service, or null if there are none
      */
     public record Service(
             String network,
@@ -101,14 +101,15 @@ public record ServicesReply(List<Service> services) {
     }
 
     /**
-     * What the swarm runs for a service. Variables are left out, as they may have secrets.
+     * A summary of the tasks that the swarm runs for a service. Environment variables are omitted, because they may
+     * contain passwords.
      *
-     * @param kind program or image
-     * @param runs with its arguments
-     * @param running how many tasks run
-     * @param replicas how many are wanted; null: one on every node
-     * @param waitsFor why there are fewer; empty: managers know of no reason
-     * @param secrets which files its tasks get, as {@code --secret} takes them
+     * @param kind {@code program} or {@code image}
+     * @param runs the program or image, followed by its arguments
+     * @param running the number of running tasks
+     * @param replicas the desired number of tasks, or null for one on every node
+     * @param waitsFor the reason why fewer tasks run than desired, or empty if the managers know of none
+     * @param secrets the secrets that the tasks receive, in the syntax of {@code --secret}
      */
     public record Tasks(
             String kind,
@@ -139,7 +140,7 @@ public record ServicesReply(List<Service> services) {
         }
     }
 
-    /** How backends are asked. */
+    /** The health check of a service's backends. */
     public record Health(String check, long intervalMillis, long timeoutMillis, int retries) {
         static Health of(HealthCheck check) {
             return new Health(
@@ -148,10 +149,10 @@ public record ServicesReply(List<Service> services) {
     }
 
     /**
-     * One that stands behind it.
+     * A backend of a service.
      *
-     * @param state healthy, draining or unhealthy
-     * @param flows of clients on the node that was asked
+     * @param state {@code healthy}, {@code draining} or {@code unhealthy}
+     * @param flows the number of flows to this backend from clients on the replying node
      */
     public record Backend(String name, String node, List<String> addresses, int weight, String state, int flows) {
         public Backend {

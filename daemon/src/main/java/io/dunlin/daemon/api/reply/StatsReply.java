@@ -14,13 +14,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code stats} answers, as it travels: a node's name, what it carries, and what it counted.
+ * The counters of a node and of its networks.
  *
- * @param socket which socket carries the data path, for people
- * @param drops reasons that did not occur are absent
- * @param cluster what it knows through gossip; null if it does not gossip
- * @param keys of encrypted networks, as they turn; null without a cluster that gossips encrypted
- * @param errors failures that ended a device or socket, with how often
+ * @param socket a human-readable description of the data path's socket
+ * @param drops the number of dropped packets by reason; reasons that have not occurred are absent
+ * @param cluster the gossip statistics, or null if the node does not gossip
+ * @param keys the state of key rotation, or null unless the node uses encrypted gossip
+ * @param errors the failures that closed a device or socket, with the number of times each occurred
  */
 public record StatsReply(
         String node,
@@ -32,12 +32,13 @@ public record StatsReply(
         Map<DropReason, Long> drops,
         Map<String, Long> errors) {
     /**
-     * A network.
+     * The traffic of one network.
      *
-     * @param endpoints the names of those here
-     * @param remotes how many are known by hand behind other VTEPs
-     * @param traffic what the workloads here have sent and received since the node joined, those that are gone included; null: the node is of a version that does not tell
-     * @param workloads the same by endpoint; null likewise
+     * @param endpoints the names of the local endpoints
+     * @param remotes the number of statically configured endpoints behind other VTEPs
+     * @param traffic the traffic of all local workloads since the node joined the network, including detached ones;
+     *     null if the node's version does not report it
+     * @param workloads the traffic of each local endpoint; null if the node's version does not report it
      */
     public record Network(
             String name,
@@ -66,13 +67,13 @@ public record StatsReply(
         }
     }
 
-    /** An endpoint here, and what its workload has sent and received. */
+    /** The traffic that the workload of one local endpoint has sent and received. */
     public record Workload(String endpoint, Traffic traffic) {}
 
     public static StatsReply of(OverlayNode node) {
         var stats = node.stats();
         List<Network> networks = node.networks().stream().map(Network::of).toList();
-        // Enum maps keep the order of a packet's way.
+        // Enum maps keep the counters in the order of the packet path.
         var counters = new EnumMap<Counter, Long>(Counter.class);
         counters.putAll(stats.counters());
         var drops = new EnumMap<DropReason, Long>(DropReason.class);

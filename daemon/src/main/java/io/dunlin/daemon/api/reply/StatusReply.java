@@ -16,16 +16,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node is, as it travels: who is there, what is where, and what is not up yet.
+ * The state of a node: its peers, networks, endpoints, services and problems.
  *
- * @param node its name
- * @param dataPath the address and port that its data path listens on
- * @param peers other nodes that are known by gossip
- * @param networks that it takes part in
- * @param services that it knows in them
- * @param keys of encrypted networks; null without a cluster that gossips encrypted
- * @param waiting what is wanted and not up, and why
- * @param problems the node's health report, which includes what is waiting
+ * @param node the node's name
+ * @param dataPath the address and port on which the data path listens
+ * @param peers the other nodes that are known through gossip
+ * @param networks the networks that the node is attached to
+ * @param services the services in those networks
+ * @param keys the state of key rotation, or null unless the node uses encrypted gossip
+ * @param waiting the parts of the desired state that are not up yet
+ * @param problems the node's health report, which includes {@code waiting}
  */
 public record StatusReply(
         String node,
@@ -48,10 +48,11 @@ public record StatusReply(
     /**
      * Another node.
      *
-     * @param state alive, suspect or failed
-     * @param packets whether those of workloads get there and back: open, blocked, or unknown
-     * @param lastContact when its data path answered last (RFC 3339); null: never
-     * @param endpoints it has in the networks here
+     * @param state {@code alive}, {@code suspect} or {@code failed}
+     * @param packets whether data path packets reach the peer and return: {@code open}, {@code blocked} or
+     *     {@code unknown}
+     * @param lastContact the time at which the peer's data path last responded (RFC 3339), or null if it never has
+     * @param endpoints the number of endpoints that the peer has in this node's networks
      */
     public record Peer(
             String name,
@@ -80,7 +81,7 @@ public record StatusReply(
         }
     }
 
-    /** A network, and the endpoints that are known in it: those here first. */
+    /** A network and its known endpoints, with the local ones first. */
     public record Network(
             String name,
             int vni,
@@ -117,10 +118,10 @@ public record StatusReply(
     }
 
     /**
-     * An endpoint.
+     * An endpoint and its location.
      *
-     * @param node that has it; empty for one that was made known by hand
-     * @param where its device is, on the node that was asked; the VTEP of one that was made known by hand; else empty
+     * @param node the node that hosts the endpoint, or empty for a statically configured remote endpoint
+     * @param where the device of a local endpoint, or the VTEP of a statically configured one; otherwise empty
      */
     public record Place(String name, String node, List<String> addresses, String where) {
         public Place {
@@ -139,7 +140,7 @@ public record StatusReply(
         }
     }
 
-    /** Something that is wanted and not up. */
+    /** A part of the desired state that is not up yet, and the reason. */
     public record Waiting(String what, String why) {
         Problem problem() {
             return new Problem(Problem.WAITING, what, why);

@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host's place in its swarm, as it travels.
+ * The identity and role of a host in its swarm.
  *
- * @param swarm the swarm's id
- * @param node the node's id
+ * @param swarm the swarm's ID
+ * @param node the node's ID
  * @param name the node's name
- * @param role worker or manager
- * @param managers where managers are reached
- * @param trouble why it hears nothing of managers; empty: it does
- * @param token to join with, where that was asked for
+ * @param role {@code worker} or {@code manager}
+ * @param managers the addresses of the managers
+ * @param trouble the reason why the node cannot reach a manager, or empty if it can
+ * @param token a join token, or null if the request does not return one
  */
 public record SwarmReply(
         String swarm,
@@ -28,7 +28,7 @@ public record SwarmReply(
         managers = List.copyOf(managers);
     }
 
-    /** Leaves out the token. */
+    /** Omits the token. */
     @Override
     public String toString() {
         return "node " + name + " (" + node + "), " + role + " of swarm " + swarm;

@@ -3,9 +3,9 @@ package io.dunlin.daemon.api.reply;
 import java.util.List;
 
 /**
- * The tasks of a service, as they travel.
+ * The tasks of a service.
  *
- * @param waitsFor why there are not as many as wanted; empty: there are, or managers know of no reason
+ * @param waitsFor the reason why there are fewer tasks than desired, or empty if the managers know of none
  */
 public record TasksReply(List<Task> tasks, String waitsFor) {
     public TasksReply {
@@ -15,11 +15,12 @@ public record TasksReply(List<Task> tasks, String waitsFor) {
     /**
      * A task.
      *
-     * @param name such as web.1
-     * @param runs an image or a program, with its arguments
-     * @param state assigned, starting, running, failed, complete or ending
-     * @param sinceMillis when it came into that state, in milliseconds since 1970
-     * @param why it does not run; empty: there is nothing to say
+     * @param name the task's name, such as {@code web.1}
+     * @param runs the image or program, followed by its arguments
+     * @param state {@code assigned}, {@code starting}, {@code running}, {@code failed}, {@code complete} or
+     *     {@code ending}
+     * @param sinceMillis the time at which the task entered its state, in milliseconds since the epoch
+     * @param why the reason why the task is not running, or empty
      */
     public record Task(
             String id,

@@ -3,11 +3,11 @@ package io.dunlin.daemon.api.reply;
 import java.util.List;
 
 /**
- * Whom a swarm's nodes trust, as it travels.
+ * The root CA of a swarm.
  *
- * @param certificates of the root, as PEM; two while the second one replaces the first
- * @param waitsFor nodes that have no certificate of the second one yet
- * @param certificateSeconds how long a node's certificate holds
+ * @param certificates the root certificates in PEM format; during a CA rotation the old one, followed by the new one
+ * @param waitsFor the nodes that do not yet have a certificate from the new root
+ * @param certificateSeconds the validity of a node certificate in seconds
  */
 public record TrustReply(List<String> certificates, List<String> waitsFor, long certificateSeconds) {
     public TrustReply {
