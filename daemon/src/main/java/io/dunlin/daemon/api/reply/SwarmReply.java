@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param swarm the swarm's ID
  * @param node the node's ID
  * @param name the node's name
- * @param role {@code worker} or {@code manager}
+ * @param role "worker" or "manager"
  * @param managers the addresses of the managers
  * @param trouble the reason why the node cannot reach a manager, or empty if it can
  * @param token a join token, or null if the request does not return one
