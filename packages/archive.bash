@@ -1,4 +1,4 @@
-# Sourced by packages/build: makes the archive to unpack anywhere.
+# Sourced by packages/build: creates the tar archive, which can be unpacked in any directory.
 
 name=overlay-node-$version-linux-$architecture
 mkdir "$staged/$name"

@@ -1,19 +1,19 @@
-# Sourced by packages/build: makes the container image, as an archive in the layout of OCI's image specification 1.1. Docker before release
-# 25 loads it by manifest.json, which lies beside that.
+# Sourced by packages/build: creates the container image, as an archive in the OCI image layout 1.1. The archive also
+# contains a manifest.json, which Docker needs before version 25.
 #
-# The image has what the program needs and nothing else: no shell but the one that starts it, and no package manager. jib was rejected, as
-# its Maven plugin asks a host on the internet for updates at each build.
+# The image contains only what the program needs: one shell for the launcher, and no package manager. Jib is not used,
+# because its Maven plugin checks for updates over the internet in every build.
 
 root=$staged/image
 blobs=$staged/oci/blobs/sha256
 reference=dunlin:$version
 
-# Copies files to where they are on this machine, with the libraries that they need.
+# Copies files and their shared libraries into the image, at the same paths as on this machine.
 add_native() {
     local file
     for file in "$@" $(ldd "$@" 2>/dev/null | grep -o '/[^ :)]*' | sort -u); do
         case $file in
-        "$target"/*) ;; # the program's own
+        "$target"/*) ;; # already part of the program directory
         *)
             install -D -m 755 "$(readlink -f "$file")" "$root$file"
             add_licence "$file"
@@ -22,7 +22,7 @@ add_native() {
     done
 }
 
-# Copies the licence of a file of this system, which has to go with it. Debian's packages name files with or without /usr.
+# Copies the license that must accompany a system file. Debian packages list paths with or without /usr.
 add_licence() {
     local package copyright
     package=$({ dpkg -S "$1" "${1#/usr}" "/usr$1" 2>/dev/null || true; } | sed -n '1s/:.*//p')
@@ -30,7 +30,7 @@ add_licence() {
     [ ! -e "$copyright" ] || install -D -m 644 "$copyright" "$root$copyright"
 }
 
-# Keeps standard input under its hash, and prints that.
+# Stores standard input as a blob named after its SHA-256 hash, and prints the hash.
 add_blob() {
     local hash
     cat >"$blobs/new"
@@ -39,7 +39,7 @@ add_blob() {
     echo "$hash"
 }
 
-# Prints how JSON refers to a blob: TYPE HASH.
+# descriptor TYPE HASH: prints the OCI descriptor of a blob.
 descriptor() {
     echo "{\"mediaType\": \"application/vnd.oci.image.$1\", \"digest\": \"sha256:$2\", \"size\": $(stat -c %s "$blobs/$2")}"
 }
@@ -50,11 +50,11 @@ cp -al "$staged/program" "$root/usr/lib/dunlin"
 add_native "$root"/usr/lib/dunlin/java/{bin/java,lib/*.so,lib/server/libjvm.so}
 install -D -m 755 "$(command -v dash)" "$root/bin/sh"
 add_licence "$(command -v dash)"
-# encrypts faster than the JDK does
+# OpenSSL encrypts faster than the JDK.
 libcrypto=$(ldconfig -p | sed -n 's/.*libcrypto\.so\.3 .* => //p' | head -n 1)
 [ -z "$libcrypto" ] || add_native "$libcrypto"
 install -D -m 644 -t "$root/usr/share/doc/dunlin" "$home"/{LICENSE,NOTICE}
-install -D -m 644 -t "$root/usr/share/common-licenses" /usr/share/common-licenses/{GPL-2,LGPL-2.1} # which those refer to
+install -D -m 644 -t "$root/usr/share/common-licenses" /usr/share/common-licenses/{GPL-2,LGPL-2.1} # the copyright files refer to these
 echo 'root:x:0:0:root:/:/bin/sh' >"$root/etc/passwd"
 
 pack -C "$root" . >"$staged/layer.tar"

@@ -1,4 +1,4 @@
-"""Two hosts, A and B, with workloads beside them: network namespaces joined by a veth pair, and what runs in them. For the programs in this folder."""
+"""Shared setup for the scripts in this directory: two hosts, A and B, and their workloads, as network namespaces."""
 
 import pathlib
 import statistics
@@ -10,14 +10,14 @@ def run(*command, check=True, timeout=60):
     try:
         done = subprocess.run(command, capture_output=True, text=True, timeout=timeout, stdin=subprocess.DEVNULL)
     except subprocess.TimeoutExpired:
-        raise RuntimeError(f"{' '.join(command)}: not done within {timeout} s") from None
+        raise RuntimeError(f"{' '.join(command)}: timed out after {timeout} s") from None
     if check and done.returncode != 0:
         raise RuntimeError(f"{' '.join(command)}: {(done.stderr or done.stdout).strip()}")
     return done.stdout
 
 
 class Hosts:
-    """Namespaces whose names begin with a prefix. A and B are joined by ul0, with 192.168.39.1 and .2."""
+    """Network namespaces with a common name prefix. The veth ul0 connects A (192.168.39.1) and B (192.168.39.2)."""
 
     def __init__(self, directory, prefix, names):
         self.directory = pathlib.Path(directory)
@@ -49,13 +49,13 @@ class Hosts:
         while not condition():
             for process, log in self.processes:
                 if process.poll() is not None:
-                    raise RuntimeError(f"{log} ended: {self.log(log)[-300:]}")
+                    raise RuntimeError(f"the process that writes {log} exited: {self.log(log)[-300:]}")
             if time.monotonic() > end:
-                raise RuntimeError(f"not within {seconds} s: {what}")
+                raise RuntimeError(f"timed out after {seconds} s waiting for: {what}")
             time.sleep(0.1)
 
     def wire(self, through=None):
-        """Makes the namespaces. With `through`, the veths of A and B end in that one, as toA and toB."""
+        """Creates the namespaces. With `through`, the veths of A and B end in that namespace, as toA and toB."""
         for name in self.names:
             run("ip", "netns", "add", self.ns(name))
             run("ip", "-n", self.ns(name), "link", "set", "lo", "up")
@@ -91,7 +91,7 @@ class Hosts:
 
 
 def machine_ticks():
-    """Ticks of all cores: busy, stolen by the hypervisor, all."""
+    """Returns the busy, stolen and total clock ticks, summed over all cores."""
     fields = [int(field) for field in pathlib.Path("/proc/stat").read_text().split("\n", 1)[0].split()[1:9]]
     return sum(fields) - fields[3] - fields[4] - fields[7], fields[7], sum(fields)
 

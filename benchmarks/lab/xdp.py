@@ -1,5 +1,8 @@
-"""Joins two interfaces by XDP. A frame that crosses there is bytes and nothing else, as on a cable: what Linux keeps beside a packet (that its checksum
-is done, that it is many) stays behind. Numbers and layouts are those of linux/bpf.h."""
+"""Connects two interfaces with XDP, to emulate a cable.
+
+Only the bytes of a frame cross the link. Linux's packet metadata, such as the checksum and GSO state, is discarded.
+The constants and structure layouts are from linux/bpf.h.
+"""
 
 import ctypes
 import os
@@ -24,7 +27,7 @@ def bpf(command: int, attributes: bytes) -> int:
 
 
 def redirect(source: int, target: int) -> None:
-    """Runs "return bpf_redirect(target, 0)" for each frame of an interface, for as long as this process lives."""
+    """Runs "return bpf_redirect(target, 0)" for each frame that the source interface receives, until this process exits."""
     steps = [(MOVE, 1, target), (MOVE, 2, 0), (CALL, 0, REDIRECT), (EXIT, 0, 0)]
     code = ctypes.create_string_buffer(b"".join(struct.pack("BBhi", operation, register, 0, value) for operation, register, value in steps))
     licence = ctypes.create_string_buffer(b"Apache-2.0")

@@ -1,6 +1,6 @@
-# Sourced by packages/build: makes the Debian package of what is staged.
+# Sourced by packages/build: creates the Debian package from the staged files.
 
-# A snapshot is older than its release, which Debian says by a tilde.
+# In a Debian version, a tilde makes the snapshot sort before its release.
 debian_version=${version/-SNAPSHOT/\~SNAPSHOT}
 root=$staged/debian
 doc=$root/usr/share/doc/dunlin
@@ -17,7 +17,7 @@ install -D -m 644 "$here/debian/lintian-overrides" "$root/usr/share/lintian/over
 cat >"$doc/changelog" <<TEXT
 dunlin ($debian_version) unstable; urgency=medium
 
-  * CHANGELOG.md beside this file says what is new.
+  * See CHANGELOG.md in this directory for the list of changes.
 
  -- The Dunlin authors <authors@dunlin.example>  $(date -R -d "@$SOURCE_DATE_EPOCH")
 TEXT
