@@ -5,8 +5,6 @@ import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
-import io.dunlin.node.OverlayNode;
-import io.dunlin.node.PeerStatus;
 import io.dunlin.swarm.overlay.Troubles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -16,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -48,7 +47,7 @@ final class LostNodes implements AutoCloseable {
 
     private final SwarmPart part;
     private final Host host;
-    private final OverlayNode node;
+    private final Supplier<Set<String>> gossipMembers;
     private final Troubles troubles;
     private final Thread thread;
     private volatile Set<String> lost = Set.of();
@@ -60,12 +59,21 @@ final class LostNodes implements AutoCloseable {
 
     private record Search(long at, int misses) {}
 
-    LostNodes(SwarmPart part, Host host, OverlayNode node, Troubles troubles) {
+    /**
+     * Creates the detector, which does nothing before {@link #start}.
+     *
+     * @param gossipMembers supplies the names of the nodes that gossip reports up
+     */
+    LostNodes(SwarmPart part, Host host, Supplier<Set<String>> gossipMembers, Troubles troubles) {
         this.troubles = troubles;
         this.part = part;
         this.host = host;
-        this.node = node;
-        this.thread = Thread.ofVirtual().name("dunlin-lost-nodes").start(this::run);
+        this.gossipMembers = gossipMembers;
+        this.thread = Thread.ofVirtual().name("dunlin-lost-nodes").unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
     }
 
     /** Returns the ids of the lost nodes. */
@@ -76,7 +84,7 @@ final class LostNodes implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                lost = look();
+                runRound();
                 host.pause(LOOK);
             }
         } catch (InterruptedIOException e) {
@@ -84,7 +92,8 @@ final class LostNodes implements AutoCloseable {
         }
     }
 
-    private Set<String> look() {
+    /** Probes the nodes that are due, and updates the set of lost nodes. */
+    void runRound() {
         try {
             Optional<? extends Agreement> manager =
                     part.manager().filter(each -> each.leader().equals(Optional.of(part.node())));
@@ -101,17 +110,14 @@ final class LostNodes implements AutoCloseable {
                 troubles.raise(SEARCHING, e);
             }
         }
-        return searches.entrySet().stream()
+        lost = searches.entrySet().stream()
                 .filter(each -> each.getValue().misses() >= MISSES)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 
     private void search(Agreement manager) throws IOException {
-        Set<String> well = node.peers().all().stream()
-                .filter(peer -> peer.state() != PeerStatus.State.FAILED)
-                .map(PeerStatus::name)
-                .collect(Collectors.toSet());
+        Set<String> well = gossipMembers.get();
         Set<String> missed = manager.read(state -> List.copyOf(state.nodes())).stream()
                 .filter(each -> !each.id().equals(part.node()) && !well.contains(each.name()))
                 .map(NodeEntry::id)

@@ -13,6 +13,7 @@ import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
 import io.dunlin.swarm.overlay.Troubles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -23,9 +24,40 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reconciles the tasks of all services with their desired state while this node is the Raft leader. */
+/**
+ * Reconciles the tasks of all services with their desired state while this node is the Raft leader. The path from
+ * {@code service create} to a running task:
+ *
+ * <ol>
+ *   <li>{@link io.dunlin.swarm.Swarm#createService}: the command line sends the service to a manager's control API,
+ *       which calls this method; an embedding application calls it directly
+ *   <li>{@code ManagedServices}: validates the service, and encodes its desired state as {@link ServiceTasks}
+ *   <li>{@link Command.CreateService}: the leader commits the service to the Raft log. Every manager applies it to its
+ *       {@link ClusterState}, which allocates the virtual IPs and published ports. The command line gets its response
+ *   <li>this class: its next round on the leader sees that the state has changed, and adds what only the leader knows:
+ *       which nodes are lost ({@link LostNodes}) or unresponsive, and how long tasks have run ({@link TaskWatch})
+ *   <li>{@link TaskPlanner}: compares the desired with the existing tasks, and selects a node for each missing one
+ *   <li>{@link Command.PlanTasks}: the plan is committed, and its tasks exist in the phase {@code ASSIGNED}
+ *   <li>{@link io.dunlin.cluster.manager.Worker}: the long poll of each selected node returns its new {@link
+ *       io.dunlin.cluster.manager.Assignments}
+ *   <li>{@link TaskAgent}: creates a supervisor for each new task
+ *   <li>{@link TaskSupervisor}: reports {@code STARTING}, joins the task's network, and calls the {@link
+ *       io.dunlin.swarm.TaskRunner}, which attaches an endpoint and starts the program or container
+ *   <li>{@link TaskRun}: waits until the task listens on its ports, registers it as a backend of the service, and waits
+ *       for its health check
+ *   <li>{@link TaskReports}: commits {@code RUNNING} with {@link Command.ReportTasks}, which leads back to step 4
+ * </ol>
+ *
+ * <p>Scaling, rolling updates and the rescheduling of a lost node's tasks repeat steps 4 to 11, and a rollback is an
+ * update that this class commits itself. A task that exits is restarted by its supervisor, on the same node.
+ *
+ * <p>An exception in a round does not stop the orchestrator: it is logged once, and listed by {@link #troubles} until
+ * the cause is gone.
+ */
 public final class Orchestrator implements AutoCloseable {
     /** The interval between two rounds. A round over an unchanged state costs almost nothing. */
     private static final Duration LOOK = Duration.ofMillis(100);
@@ -71,15 +103,37 @@ public final class Orchestrator implements AutoCloseable {
      * @param lines receives log messages
      */
     public Orchestrator(SwarmPart part, Host host, OverlayNode node, Consumer<String> lines) {
+        this(part, host, () -> liveNames(node), lines);
+        lost.start();
+        thread.start();
+    }
+
+    /**
+     * Creates an orchestrator whose threads are not started, so that a test can run each round itself.
+     *
+     * @param gossipMembers supplies the names of the nodes that gossip reports up
+     */
+    Orchestrator(SwarmPart part, Host host, Supplier<Set<String>> gossipMembers, Consumer<String> lines) {
         this.part = part;
         this.host = host;
         this.lines = lines;
         this.ofScheduler = new Troubles(lines);
         this.ofServices = new Troubles(lines);
-        this.lost = new LostNodes(part, host, node, ofScheduler);
+        this.lost = new LostNodes(part, host, gossipMembers, ofScheduler);
         this.lastSuccess = host.nanoClock().getAsLong();
         this.watch = new TaskWatch(host.nanoClock());
-        this.thread = Thread.ofVirtual().name("dunlin-task-leader").start(this::run);
+        this.thread = Thread.ofVirtual().name("dunlin-task-leader").unstarted(this::run);
+    }
+
+    private static Set<String> liveNames(OverlayNode node) {
+        return node.peers().all().stream()
+                .filter(peer -> peer.state() != PeerStatus.State.FAILED)
+                .map(PeerStatus::name)
+                .collect(Collectors.toSet());
+    }
+
+    LostNodes lostNodes() {
+        return lost;
     }
 
     /**
@@ -101,7 +155,7 @@ public final class Orchestrator implements AutoCloseable {
     }
 
     /** Runs one round. Returns whether the next round is due after the short interval. */
-    private boolean look() {
+    boolean look() {
         try {
             Optional<? extends Agreement> manager = part.manager();
             boolean isLeading = manager.flatMap(Agreement::leader)

@@ -10,8 +10,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +35,7 @@ final class TaskSupervisor {
     private final Thread thread;
 
     // The following fields are guarded by this.
-    private boolean isStarting;
+    private boolean isInterruptible;
     private boolean isHostEnding;
     private boolean isComplete;
     private boolean isLetGo;
@@ -83,7 +81,7 @@ final class TaskSupervisor {
             if (unwanted.complete(null) && !(isComplete && isHostEnding)) {
                 reports.tell(order.id(), TaskPhase.ENDING, "");
             }
-            if (isStarting) {
+            if (isInterruptible) {
                 thread.interrupt();
             }
         }
@@ -146,7 +144,7 @@ final class TaskSupervisor {
                 pause = wasGood ? FIRST_PAUSE : pause;
                 reports.tell(
                         order.id(), TaskPhase.FAILED, outcome.text() + "; restarting in " + pause.toMillis() + " ms");
-                waitUntilUnwanted(pause);
+                backOff(pause);
                 Duration next = pause.multipliedBy(2);
                 pause = next.compareTo(LONGEST_PAUSE) < 0 ? next : LONGEST_PAUSE;
             }
@@ -165,11 +163,33 @@ final class TaskSupervisor {
         reports.tell(order.id(), TaskPhase.COMPLETE, text);
     }
 
-    private void waitUntilUnwanted(Duration longest) throws InterruptedException, ExecutionException {
+    /** Sleeps before a restart. A stop request ends the sleep early. */
+    private void backOff(Duration delay) throws InterruptedException {
+        if (!beginInterruptible()) {
+            return;
+        }
         try {
-            unwanted.get(longest.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            // The delay has passed without a stop request.
+            host.pause().sleep(delay);
+        } catch (InterruptedException e) {
+            if (isLetGo()) {
+                throw e;
+            }
+        } finally {
+            endInterruptible();
+        }
+    }
+
+    /** Lets a stop request interrupt this thread. Returns false if the request has already arrived. */
+    private synchronized boolean beginInterruptible() {
+        isInterruptible = !unwanted.isDone();
+        return isInterruptible;
+    }
+
+    private synchronized void endInterruptible() {
+        isInterruptible = false;
+        if (!isLetGo) {
+            // Clears the interrupt of a stop request, which has been recorded by now.
+            var _ = Thread.interrupted();
         }
     }
 
@@ -194,11 +214,8 @@ final class TaskSupervisor {
     }
 
     private RunningTask start(OrderedTask ordered) throws IOException, InterruptedException {
-        synchronized (this) {
-            if (unwanted.isDone()) {
-                throw new IOException("the task was stopped before it started");
-            }
-            isStarting = true;
+        if (!beginInterruptible()) {
+            throw new IOException("the task was stopped before it started");
         }
         try {
             return runner.start(ordered);
@@ -208,13 +225,7 @@ final class TaskSupervisor {
             }
             throw new IOException("the task was stopped while it was starting", e);
         } finally {
-            synchronized (this) {
-                isStarting = false;
-                if (!isLetGo) {
-                    // Clears the interrupt of a stop request, which has been recorded by now.
-                    var _ = Thread.interrupted();
-                }
-            }
+            endInterruptible();
         }
     }
 
