@@ -29,6 +29,10 @@ final class Services {
         return Collections.unmodifiableCollection(byId.values());
     }
 
+    Optional<ServiceEntry> find(String id) {
+        return Optional.ofNullable(byId.get(id));
+    }
+
     /** Returns the first service in a network. A network with a service cannot be removed. */
     Optional<ServiceEntry> firstIn(String network) {
         return byId.values().stream()

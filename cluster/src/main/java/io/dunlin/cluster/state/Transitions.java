@@ -1,0 +1,294 @@
+package io.dunlin.cluster.state;
+
+import io.dunlin.cluster.state.Command.AddNode;
+import io.dunlin.cluster.state.Command.AddRoot;
+import io.dunlin.cluster.state.Command.Attach;
+import io.dunlin.cluster.state.Command.BindKey;
+import io.dunlin.cluster.state.Command.Certified;
+import io.dunlin.cluster.state.Command.CreateNetwork;
+import io.dunlin.cluster.state.Command.CreateSecret;
+import io.dunlin.cluster.state.Command.CreateService;
+import io.dunlin.cluster.state.Command.Detach;
+import io.dunlin.cluster.state.Command.Found;
+import io.dunlin.cluster.state.Command.HoldsRoot;
+import io.dunlin.cluster.state.Command.OfferTasks;
+import io.dunlin.cluster.state.Command.PlanTasks;
+import io.dunlin.cluster.state.Command.ProposeRoot;
+import io.dunlin.cluster.state.Command.RaiseLevel;
+import io.dunlin.cluster.state.Command.RemoveNetwork;
+import io.dunlin.cluster.state.Command.RemoveNode;
+import io.dunlin.cluster.state.Command.RemoveRoot;
+import io.dunlin.cluster.state.Command.RemoveSecret;
+import io.dunlin.cluster.state.Command.RemoveService;
+import io.dunlin.cluster.state.Command.ReplaceRoot;
+import io.dunlin.cluster.state.Command.ReportTasks;
+import io.dunlin.cluster.state.Command.RotateRoot;
+import io.dunlin.cluster.state.Command.ScheduleKeys;
+import io.dunlin.cluster.state.Command.SealSecretsKey;
+import io.dunlin.cluster.state.Command.SetCertificateLife;
+import io.dunlin.cluster.state.Command.SetLevel;
+import io.dunlin.cluster.state.Command.SetNode;
+import io.dunlin.cluster.state.Command.SetRole;
+import io.dunlin.cluster.state.Command.TurnToken;
+import io.dunlin.cluster.state.Command.UpdateService;
+import io.dunlin.cluster.state.Outcome.Reason;
+import io.dunlin.ipam.IpamState;
+import io.dunlin.ipam.Result.Granted;
+import io.dunlin.ipam.Result.Refused;
+import io.dunlin.ipam.UsageListener;
+import java.util.Optional;
+
+/**
+ * The transition function of the {@link ClusterState}: it authorizes and deduplicates a request, and passes its command
+ * to the tables that it changes. Rules that span several tables are here. Every outcome must stay the same across
+ * versions, because old logs are replayed.
+ */
+final class Transitions {
+    private final StateData data;
+
+    Transitions(StateData data) {
+        this.data = data;
+    }
+
+    Outcome apply(Request request) {
+        boolean isFirst = request.command() instanceof Found;
+        if (data.swarm.isEmpty() != isFirst) {
+            return Outcome.refused(
+                    Reason.NOT_ALLOWED,
+                    isFirst
+                            ? "this swarm (" + data.swarm + ") is already initialized"
+                            : "the swarm is not initialized yet");
+        }
+        Optional<NodeEntry> sender = data.nodes.find(request.asker());
+        if (!isFirst && sender.isEmpty()) {
+            return Outcome.refused(Reason.NOT_ALLOWED, "node " + request.asker() + " is no part of this swarm");
+        }
+        if (sender.isPresent() && !Permissions.allow(sender.get(), request.command())) {
+            return Permissions.notAManager();
+        }
+        Optional<Outcome> known = data.answers.known(request);
+        if (known.isPresent()) {
+            return known.get();
+        }
+        data.nowMillis = Math.max(data.nowMillis, request.nowMillis());
+        Outcome outcome = apply(request.command());
+        completeRotation();
+        data.changes++;
+        if (data.nodes.find(request.asker()).isPresent()) {
+            data.answers.keep(request, outcome);
+        }
+        return outcome;
+    }
+
+    private Outcome apply(Command command) {
+        if (command.leastLevel() > data.level) {
+            return Outcome.refused(
+                    Reason.TOO_NEW,
+                    "this change needs format level " + command.leastLevel() + ": the swarm is at level " + data.level);
+        }
+        return switch (command) {
+            case Found found -> init(found);
+            case AddNode add -> add(add);
+            case SetRole(var node, var role) ->
+                role == Role.MANAGER
+                                && data.nodes.find(node).filter(this::isTooOld).isPresent()
+                        ? tooOld(data.nodes.find(node).orElseThrow())
+                        : data.nodes.setRole(node, role);
+            case SetNode(var node, var availability, var labels) ->
+                data.nodes.change(node, before -> before.settings(availability, labels));
+            case SetLevel(var node, int newest) -> data.nodes.change(node, before -> before.level(newest));
+            case RemoveNode remove -> remove(remove);
+            case TurnToken(var role) -> {
+                data.trust.turn(role);
+                yield Outcome.DONE;
+            }
+            case AddRoot(var root) -> data.trust.add(root);
+            case RemoveRoot(var root) -> data.trust.remove(root);
+            case CreateNetwork(var network) -> data.networks.create(network, data.nowMillis);
+            case RemoveNetwork remove -> remove(remove);
+            case Attach attach ->
+                data.nodes.find(attach.node()).isEmpty()
+                        ? Nodes.notFound(attach.node())
+                        : data.networks.attach(attach, isSwarmEndpoint(attach), data.nowMillis);
+            case Detach(var network, var node, var endpoint) ->
+                data.networks.detach(network, node, endpoint, data.nowMillis);
+            case CreateService(var service) ->
+                data.secrets.missing(service.settings()).orElseGet(() -> data.services.create(service, data.nowMillis));
+            case UpdateService update ->
+                data.secrets.missing(update.settings()).orElseGet(() -> data.services.update(update));
+            case RemoveService(var service) -> {
+                data.tasks.end(service);
+                yield data.services.remove(service, data.nowMillis);
+            }
+            case ScheduleKeys(long dueMillis) -> {
+                data.keysDueMillis = dueMillis;
+                yield Outcome.DONE;
+            }
+            case RaiseLevel(int higher) -> raise(higher);
+            case ReplaceRoot replace when !data.secrets.opensWith(replace.root()) -> Secrets.changedMeanwhile();
+            case ReplaceRoot replace ->
+                data.trust.replace(
+                        replace, data.nodes.all().stream().map(NodeEntry::id).toList());
+            case ProposeRoot(var root) -> data.trust.propose(root);
+            case HoldsRoot holds -> {
+                data.trust.holds(holds);
+                yield Outcome.DONE;
+            }
+            case RotateRoot rotate -> rotate(rotate);
+            case BindKey bind ->
+                data.nodes
+                        .find(bind.node())
+                        .map(node -> data.trust.bind(node, bind))
+                        .orElseGet(() -> Nodes.notFound(bind.node()));
+            case Certified(var node) -> {
+                data.trust.certified(node);
+                yield Outcome.DONE;
+            }
+            case SetCertificateLife(long seconds) -> {
+                data.trust.live(seconds);
+                yield Outcome.DONE;
+            }
+            case OfferTasks(var node, var means) -> {
+                data.tasks.offer(node, means);
+                yield Outcome.DONE;
+            }
+            case PlanTasks plan ->
+                data.tasks.plan(
+                        plan,
+                        service -> data.services.find(service).isPresent(),
+                        node -> data.nodes.find(node).isPresent(),
+                        data.nowMillis);
+            case ReportTasks report -> data.tasks.report(report, data.nowMillis);
+            case SealSecretsKey key -> data.secrets.keep(key, data.trust.sealingRoots());
+            case CreateSecret(var secret) -> data.secrets.create(secret);
+            case RemoveSecret(var name) -> data.secrets.remove(name, data.services, data.tasks);
+        };
+    }
+
+    /**
+     * Returns whether an endpoint may attach to a network that is not attachable. {@link WorkerRequests} is stricter.
+     */
+    private boolean isSwarmEndpoint(Attach attach) {
+        return data.runsTasks() && (attach.endpoint().startsWith(ClusterState.ENTRANCE) || data.isTaskEndpoint(attach));
+    }
+
+    private Outcome rotate(RotateRoot rotate) {
+        if (!data.secrets.hasKey(rotate.replacedKey())) {
+            return Secrets.changedMeanwhile();
+        }
+        Outcome outcome = data.trust.rotate(
+                rotate.root(),
+                data.managerIds(),
+                data.nodes.all().stream().map(NodeEntry::id).toList());
+        if (outcome instanceof Outcome.Done) {
+            data.secrets.replaceKey(rotate.secretsKey());
+        }
+        return outcome;
+    }
+
+    /**
+     * Completes a root CA rotation if it is ready. The data path keys rotate too, because they travel by gossip, which
+     * a holder of the old root CA could read until now.
+     */
+    private void completeRotation() {
+        if (!data.trust.next().isEmpty() && data.trust.complete(data.managerIds())) {
+            data.keysDueMillis = data.nowMillis;
+        }
+    }
+
+    private Outcome init(Found found) {
+        switch (IpamState.of(found.pools(), UsageListener.NONE)) {
+            case Granted<IpamState>(IpamState fresh) -> data.pools = fresh;
+            case Refused<IpamState>(var why) -> {
+                return Outcome.refused(Reason.INVALID, why.message());
+            }
+        }
+        data.networks = new Networks(data.pools);
+        data.services = new Services(data.pools, data.networks);
+        data.swarm = found.swarm();
+        data.dataPathPort = found.dataPathPort();
+        data.nodes.seat(found.manager().manager(0));
+        return data.trust.add(found.root());
+    }
+
+    void takeOver(String manager) {
+        data.nodes.takeOver(manager);
+        data.networks.skipLostAllocations(manager);
+        completeRotation();
+    }
+
+    Outcome restore(NodeEntry manager) {
+        String replaced = data.nodes.all().stream()
+                .filter(node -> node.name().equalsIgnoreCase(manager.name()))
+                .map(NodeEntry::id)
+                .findFirst()
+                .orElse("");
+        Outcome outcome = add(new AddNode(manager, replaced));
+        takeOver(manager.id());
+        return outcome;
+    }
+
+    /** Returns whether a node's version does not support the swarm's format level. */
+    private boolean isTooOld(NodeEntry node) {
+        return node.level() < data.level;
+    }
+
+    private Outcome tooOld(NodeEntry node) {
+        return Outcome.refused(
+                Reason.TOO_NEW,
+                "node " + node.text() + " runs a version that is too old to manage this swarm: upgrade it first");
+    }
+
+    private Outcome add(AddNode add) {
+        if (add.node().role() == Role.MANAGER && isTooOld(add.node())) {
+            return tooOld(add.node());
+        }
+        Outcome outcome = data.nodes.add(add);
+        if (outcome instanceof Outcome.Done && !add.replaced().isEmpty()) {
+            releaseNode(add.replaced(), Optional.of(add.node().id()));
+        }
+        return outcome;
+    }
+
+    private Outcome remove(RemoveNode remove) {
+        Outcome outcome = data.nodes.remove(remove);
+        if (outcome instanceof Outcome.Done) {
+            releaseNode(remove.node(), Optional.empty());
+        }
+        return outcome;
+    }
+
+    private void releaseNode(String node, Optional<String> successor) {
+        data.networks.handOver(node, successor, data.nowMillis);
+        data.trust.forget(node);
+        data.answers.forget(node);
+        data.tasks.forget(node);
+        data.keysDueMillis = data.nowMillis; // The removed node knows the current keys.
+    }
+
+    private Outcome remove(RemoveNetwork remove) {
+        Optional<ServiceEntry> user = data.services.firstIn(remove.network());
+        return user.isPresent()
+                ? Outcome.refused(
+                        Reason.IN_USE,
+                        "network "
+                                + data.networks
+                                        .find(remove.network())
+                                        .map(NetworkEntry::name)
+                                        .orElse(remove.network())
+                                + " is in use by service "
+                                + user.get().name())
+                : data.networks.remove(remove.network(), remove.isForced(), data.nowMillis);
+    }
+
+    private Outcome raise(int higher) {
+        String older = data.nodes.olderThan(higher);
+        // The local version must not affect the outcome, because all managers must reach the same one.
+        if (!older.isEmpty()) {
+            return Outcome.refused(
+                    Reason.TOO_NEW, "format level " + higher + " is not supported by all managers: upgrade " + older);
+        }
+        data.level = Math.max(data.level, higher);
+        return Outcome.DONE;
+    }
+}
