@@ -39,6 +39,10 @@ final class Candidate {
                 || place.means().kinds().isEmpty(); // The node is shutting down.
     }
 
+    boolean lacksRunnerFor(String kind) {
+        return !place.means().kinds().contains(kind);
+    }
+
     int tasks() {
         return tasks;
     }

@@ -82,6 +82,11 @@ final class NodeSelector {
                 : reasons.entrySet().stream()
                         .map(reason ->
                                 reason.getValue() + (reason.getValue() == 1 ? " is " : " are ") + reason.getKey())
-                        .collect(Collectors.joining(", "));
+                        .collect(Collectors.joining(", ", "", remedy()));
+    }
+
+    private String remedy() {
+        boolean hasNoRunner = candidates.stream().allMatch(candidate -> candidate.lacksRunnerFor(wanted.kind()));
+        return hasNoRunner ? "; " + TaskKinds.remedy(wanted.kind()) : "";
     }
 }

@@ -104,7 +104,7 @@ final class LostNodes implements AutoCloseable {
             }
             failures = 0;
             troubles.clear(SEARCHING);
-        } catch (IOException | RuntimeException | VirtualMachineError e) {
+        } catch (IOException | RuntimeException | Error e) {
             // The previous result stays valid until the next round.
             if (++failures >= LASTING && !Thread.currentThread().isInterrupted()) {
                 troubles.raise(SEARCHING, e);

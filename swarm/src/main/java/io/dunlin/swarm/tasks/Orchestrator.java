@@ -74,6 +74,9 @@ public final class Orchestrator implements AutoCloseable {
     /** Requests fail for less than this time during a leader election, so shorter outages are not reported. */
     private static final Duration ELECTION = Duration.ofSeconds(5);
 
+    /** The delay before a service whose planning or rollback has failed is planned again, if nothing else changes. */
+    private static final Duration ERROR_RETRY = Duration.ofSeconds(5);
+
     private static final String SCHEDULING = "cannot schedule tasks";
 
     private final SwarmPart part;
@@ -171,7 +174,7 @@ public final class Orchestrator implements AutoCloseable {
             }
             lead(manager.get());
             succeeded();
-        } catch (IOException | RuntimeException | VirtualMachineError e) {
+        } catch (IOException | RuntimeException | Error e) {
             seen = Situation.UNKNOWN;
             boolean isLasting = host.nanoClock().getAsLong() - lastSuccess > ELECTION.toNanos();
             if (!Thread.currentThread().isInterrupted() && (isLasting || !(e instanceof IOException))) {
@@ -220,6 +223,9 @@ public final class Orchestrator implements AutoCloseable {
             } catch (RuntimeException e) {
                 errors.put(failing.getKey(), "the rollback failed: " + Troubles.describe(e));
             }
+        }
+        if (!errors.isEmpty() && step.again().compareTo(ERROR_RETRY) > 0) {
+            again = host.nanoClock().getAsLong() + ERROR_RETRY.toNanos();
         }
         var named = new HashMap<String, String>();
         for (Map.Entry<String, String> error : errors.entrySet()) {

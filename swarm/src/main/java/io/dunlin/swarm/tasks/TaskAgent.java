@@ -3,6 +3,7 @@ package io.dunlin.swarm.tasks;
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Resources;
@@ -165,7 +166,7 @@ public final class TaskAgent implements AutoCloseable {
                 settle(now.get().view(), now.get().view().tasks().get());
             }
             troubles.clear(RECONCILING);
-        } catch (RuntimeException | VirtualMachineError e) {
+        } catch (RuntimeException | Error e) {
             troubles.raise(RECONCILING, e);
         }
     }
@@ -258,8 +259,8 @@ public final class TaskAgent implements AutoCloseable {
             TaskSpec spec = TaskSettings.read(task.run());
             refuseNul(spec);
             TaskRunner runner = Optional.ofNullable(runners.get(spec.kind()))
-                    .orElseThrow(() ->
-                            new IllegalArgumentException("this node has no runner for tasks of kind " + spec.kind()));
+                    .orElseThrow(() -> new IllegalArgumentException("this node has no runner for tasks of kind "
+                            + spec.kind() + ": " + TaskKinds.remedy(spec.kind())));
             String name = service.get().name();
             var order = new TaskSupervisor.Order(
                     task.id(), name, task.slot(), spec, ports(service.get()), new FetchedSecrets(part));

@@ -99,7 +99,7 @@ final class TaskReports implements AutoCloseable {
         } catch (IOException e) {
             return false; // There is no manager or no quorum, which the node reports elsewhere.
             // This includes a response that only later versions can parse.
-        } catch (RuntimeException | VirtualMachineError e) {
+        } catch (RuntimeException | Error e) {
             troubles.raise(REPORTING, e);
             return false;
         }

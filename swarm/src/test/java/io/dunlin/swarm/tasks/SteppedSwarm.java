@@ -1,0 +1,94 @@
+package io.dunlin.swarm.tasks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryManagers;
+import io.dunlin.cluster.manager.MemoryPart;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.ServiceSettings;
+import io.dunlin.swarm.overlay.TaskSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Function;
+
+/** The real cluster state of a swarm on virtual time, without threads. Its first node, "a", is the leader while it is the only manager. */
+final class SteppedSwarm {
+    static final String NETWORK = "backend";
+    static final String SERVICE = "web";
+
+    final VirtualTime time = new VirtualTime();
+    final Host host = time.host();
+    final MemoryPart leader;
+
+    private final MemoryManagers managers = new MemoryManagers(host, IpamConfig.defaults(), 4789);
+
+    SteppedSwarm() {
+        leader = join("a", Role.MANAGER);
+        commit(leader, new Command.RaiseLevel(ClusterState.NEWEST_LEVEL));
+        commit(leader, new Command.CreateNetwork(NetworkEntry.of(NETWORK, NETWORK)));
+    }
+
+    MemoryPart join(String name, Role role) {
+        try {
+            return managers.join(name, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), role);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void commit(MemoryPart sender, Command command) {
+        try {
+            assertThat(sender.change(command)).isEqualTo(Outcome.DONE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    <T> T read(Function<ClusterState, T> query) {
+        try {
+            return leader.manager().orElseThrow().read(query);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void createService(TaskSpec spec, Replicas replicas) {
+        ServiceEntry entry = ServiceSettings.entry(SERVICE, NETWORK, ServiceSpec.named(SERVICE));
+        commit(leader, new Command.CreateService(entry.settings(settings(entry, spec, replicas))));
+    }
+
+    void updateService(TaskSpec spec, Replicas replicas) {
+        commit(leader, new Command.UpdateService(SERVICE, List.of(), settings(service(), spec, replicas)));
+    }
+
+    private SortedMap<String, String> settings(ServiceEntry entry, TaskSpec spec, Replicas replicas) {
+        return TaskSettings.of(spec, replicas).in(entry.settings(), host.clock().millis());
+    }
+
+    ServiceEntry service() {
+        return read(state -> state.service(SERVICE)).orElseThrow();
+    }
+
+    /** Returns all tasks, ordered by slot. */
+    List<TaskEntry> tasks() {
+        return read(state -> state.tasks().stream()
+                .sorted(Comparator.comparingInt(TaskEntry::slot))
+                .toList());
+    }
+}
