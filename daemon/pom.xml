@@ -47,6 +47,12 @@
       <artifactId>metrics</artifactId>
     </dependency>
     <dependency>
+      <!-- Not used, but javac must find it to read the module descriptor of metrics. -->
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.dunlin</groupId>
       <artifactId>swarm</artifactId>
     </dependency>
@@ -87,4 +93,37 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- Tests are compiled on the class path, as they are run, because some use internal packages that
+                   are not exported to this module. -->
+              <useModulePath>false</useModulePath>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+  <profiles>
+    <profile>
+      <!-- The long simulation has 10,000 members, each with a list of 10,000 members. -->
+      <id>long</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <argLine>--enable-native-access=ALL-UNNAMED -Xmx8g</argLine>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
 </project>
