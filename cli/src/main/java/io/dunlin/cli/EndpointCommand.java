@@ -76,7 +76,7 @@ final class EndpointCommand extends CommandGroup {
                 names = "--name",
                 required = true,
                 paramLabel = "NAME",
-                description = "Set the endpoint name, which must be unique in the network.")
+                description = "Set the endpoint name, which must be unique in the network. Required.")
         @SuppressWarnings("NullAway.Init") // set by picocli
         private String name;
 

@@ -20,8 +20,7 @@ final class FormatOption {
     @Option(
             names = "--format",
             paramLabel = "json|table",
-            description =
-                    "Set the output format. json prints one object per line, with the same fields as --json. Default: table.")
+            description = "Set the output format. json prints one JSON object per line. Default: table.")
     private @Nullable Format format;
 
     /** Returns the format, or null if the option is absent. */

@@ -34,8 +34,9 @@ import picocli.CommandLine.Spec;
             "  overlay-node gossip --name n2 --bind 192.168.39.2 --join 192.168.39.1 --key-file cluster.keys",
             "  overlay-node gossip --name n3 --bind 127.0.0.1:0 --join 127.0.0.1:7946 --profile local --meta web | jq .",
             "",
-            "Events are printed as one JSON object per line. \"ev\" is the event type and \"t\" the Unix time in milliseconds. Binary values are"
-                    + " hex-encoded in fields ending in Hex, and also given as text if they are valid UTF-8.",
+            "Events are printed as one JSON object per line. \"ev\" is the event type and \"t\"",
+            "the Unix time in milliseconds. Binary values are hex-encoded in fields ending",
+            "in Hex, and also given as text if they are valid UTF-8.",
             "  ready                the member is listening: addr",
             "  join, leave, update  a member changed: name, addr, meta, versions,",
             "                       state (0 alive, 2 failed, 3 left)",
@@ -64,7 +65,7 @@ final class GossipCommand implements Callable<Integer> {
             names = "--name",
             required = true,
             paramLabel = "NAME",
-            description = "Set the member name, which must be unique in the cluster.")
+            description = "Set the member name, which must be unique in the cluster. Required.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String name;
 
@@ -72,7 +73,7 @@ final class GossipCommand implements Callable<Integer> {
             names = "--bind",
             required = true,
             paramLabel = "HOST[:PORT]",
-            description = "Set the UDP and TCP listen address. Port 0 picks a free port. Default port: "
+            description = "Set the UDP and TCP listen address. Required. Port 0 picks a free port. Default port: "
                     + GossipConfig.DEFAULT_PORT + ".")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String bind;

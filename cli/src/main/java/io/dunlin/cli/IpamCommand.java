@@ -42,7 +42,7 @@ final class IpamCommand extends CommandGroup {
             name = "reclaim",
             description = {
                 "Release the addresses of a permanently failed node.",
-                "Applies to the networks that this node owns. Otherwise the addresses are released after pools.reclaimAfter. The addresses of a"
+                "Applies to the networks that this node owns. Without this command, the addresses are released after pools.reclaimAfter. The addresses of a"
                         + " live node are never released."
             },
             footer = {"  overlay-node ipam reclaim host3", "  overlay-node ipam reclaim host3 --node host1 --json"})

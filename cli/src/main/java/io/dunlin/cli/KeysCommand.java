@@ -65,7 +65,8 @@ final class KeysCommand extends CommandGroup {
                 "  overlay-node keys wireshark >> ~/.config/wireshark/esp_sa",
                 "  tshark -r underlay.pcap -o esp.enable_encryption_decode:TRUE",
                 "",
-                "Wireshark recognizes UDP-encapsulated ESP on port 4500, so set dataPath.port to 4500 on the nodes that you capture."
+                "Wireshark recognizes UDP-encapsulated ESP on port 4500, so set dataPath.port",
+                "to 4500 on the nodes that you capture."
             })
     static final class Wireshark extends Question {
         @Override

@@ -5,8 +5,11 @@ import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.errors.OneLine;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.util.LinkedHashMap;
 import java.util.List;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** Runs the command that the arguments select, and exits with its exit code. */
 public final class Main {
@@ -23,7 +26,10 @@ public final class Main {
     static int run(PrintWriter out, PrintWriter err, String... arguments) {
         CommandLine program = OverlayNodeCommand.neededBy(arguments);
         RootCommand root = program.getCommand();
+        var sections = new LinkedHashMap<>(program.getHelpSectionMap());
+        sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, Main::unwrappedFooter);
         return program.setOut(out)
+                .setHelpSectionMap(sections)
                 .setErr(err)
                 .setUsageHelpAutoWidth(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -39,6 +45,15 @@ public final class Main {
                     return failure instanceof BadInput ? ExitCode.BAD_INPUT : ExitCode.FAILED;
                 })
                 .execute(literally(arguments));
+    }
+
+    /** Renders the examples without picocli's line wrapping, which would break commands and YAML that users paste. */
+    private static String unwrappedFooter(Help help) {
+        var text = new StringBuilder();
+        for (String line : help.commandSpec().usageMessage().footer()) {
+            text.append(line.replace("%%", "%")).append(System.lineSeparator());
+        }
+        return text.toString();
     }
 
     /**

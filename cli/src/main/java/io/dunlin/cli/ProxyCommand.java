@@ -22,7 +22,8 @@ final class ProxyCommand extends WayCommand implements Callable<Integer> {
             names = "--socks",
             paramLabel = "[ADDRESS:]PORT",
             required = true,
-            description = "Set the local address to listen on. ADDRESS defaults to loopback; port 0 picks a free port.")
+            description =
+                    "Set the local address to listen on. ADDRESS defaults to loopback; port 0 picks a free port. Required.")
     private String listen = "";
 
     @Override

@@ -23,6 +23,9 @@ import picocli.CommandLine.ScopeType;
             "2:Invalid input or a missing prerequisite, reported in one line on standard error.",
             "128+N:Terminated by signal N."
         },
+        abbreviateSynopsis = true,
+        descriptionHeading = "%n",
+        parameterListHeading = "%nArguments:%n",
         optionListHeading = "%nOptions:%n",
         commandListHeading = "%nCommands:%n",
         footerHeading = "%nExamples:%n",

@@ -71,9 +71,8 @@ final class RunCommand implements Callable<Integer> {
                     .map(line -> "  " + line.replace("${", "$${"))
                     .forEach(footer::add);
             footer.add("");
-            footer.add(
-                    "The command prints \"node NAME is ready\" when the node forwards packets, and \"node NAME is warm\" when it has reached"
-                            + " full speed.");
+            footer.add("The command prints \"node NAME is ready\" when the node forwards packets, and");
+            footer.add("\"node NAME is warm\" when it has reached full speed.");
             command.usageMessage().footer(footer.toArray(String[]::new));
             return command;
         }
@@ -268,7 +267,7 @@ final class RunCommand implements Callable<Integer> {
             each.notes().forEach(this::note);
         });
         return plan.map(each -> "the configuration of node " + each.node().name() + " is valid")
-                .orElse("the file has only comments: the node will wait to join a swarm");
+                .orElse("the file has only comments, so the node waits for a swarm");
     }
 
     /** Checks the options that would otherwise be read only once the node has started, or has joined a swarm. */

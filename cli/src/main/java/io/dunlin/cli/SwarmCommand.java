@@ -93,7 +93,7 @@ final class SwarmCommand extends CommandGroup {
         @Option(
                 names = "--force-new-cluster",
                 description =
-                        "Make this manager the only manager, keeping the swarm's state. Use it when the quorum is permanently lost.")
+                        "Create a new cluster with this node as its only manager, keeping the swarm's state. Use it when the quorum is permanently lost.")
         private boolean isForced;
 
         @Override

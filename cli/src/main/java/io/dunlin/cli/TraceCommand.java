@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
         name = "trace",
         description = {
             "Trace packets through a node.",
-            "Prints the stages that each packet passes through, as packets arrive. Exits after --packets packets, or on Ctrl-C."
+            "Prints the stages that each packet passes through, as packets arrive. Exits after the last packet, or on Ctrl-C."
         },
         footer = {"  overlay-node trace", "  overlay-node trace --node host1 --packets 100"})
 final class TraceCommand implements Callable<Integer> {

@@ -3,6 +3,7 @@ package io.dunlin.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -62,6 +63,20 @@ class CommandLineTest {
             alone = Objects.requireNonNull(alone.getSubcommands().get(word));
         }
         assertThat(alone.getUsageMessage()).isEqualTo(command.getUsageMessage());
+    }
+
+    @Test
+    void examplesAreNotWrappedSoThatTheyCanBePasted() {
+        assertThat(run("service", "create", "--help")).isZero();
+        assertThat(run("connect", "--help")).isZero();
+        assertThat(run("run", "--help")).isZero();
+
+        assertThat(out.toString().lines())
+                .contains(
+                        "  overlay-node service create --name api --replicas 3 --publish 8081:8080 -- ./api --port 8080",
+                        "  ssh -o ProxyCommand='overlay-node connect %h:%p' user@build")
+                .containsSequence(
+                        NodeFile.reference().lines().map(line -> "  " + line).toList());
     }
 
     @Test
@@ -214,30 +229,30 @@ class CommandLineTest {
     /** No node runs here, which would be said instead. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            create w@b | service name "w@b": allowed are 1 to 63 letters, digits, dots, underscores and hyphens, a letter or digit first, and something between dots and behind them
-            create web --port 0 | port 0:0: allowed are 1 to 65535
-            create web --port http | port "http": allowed are 80, 80:8080 (backends listen on 8080), and both with /tcp or /udp behind
-            create web --mode nat | mode "nat": allowed are vip and dnsrr
-            create web --strategy random | strategy "random": allowed are round-robin, least-flows and client-hash
+            create w@b | invalid service name "w@b": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots
+            create web --port 0 | invalid port 0:0: expected 1 to 65535
+            create web --port http | 'invalid port "http": expected PORT[:TARGET][/tcp|/udp], such as 80, 80:8080 or 53/udp'
+            create web --mode nat | unknown mode "nat": expected vip or dnsrr
+            create web --strategy random | unknown strategy "random": expected round-robin, least-flows or client-hash
             create web --vip 10.0.0 | not an IP address: "10.0.0" (like 10.0.0.2 or fd00::2)
-            create web --vip 10.0.0.5 --mode dnsrr | service "web" has VIPs [10.0.0.5] in DNS round robin mode: leave out the one or the other
-            create web --health icmp | health check "icmp": allowed are tcp:PORT and udp:PORT
-            create web --health tcp:0 | health check of port 0: allowed are 1 to 65535
-            create web --health-interval 1s | a health check's interval, timeout or retries without the check: add the check, tcp:PORT or udp:PORT
-            create web --health-timeout 1s | a health check's interval, timeout or retries without the check: add the check, tcp:PORT or udp:PORT
-            create web --health-retries 0 | a health check's interval, timeout or retries without the check: add the check, tcp:PORT or udp:PORT
-            create web --health tcp:80 --health-interval soon | --health-interval: "soon" is no time: allowed are hours, minutes and seconds like 12h or 1h30m
-            create web --health tcp:80 --health-interval 0s | health check with interval PT0S: allowed are PT0.1S to PT1H
-            create web --health tcp:80 --health-interval 0.0001s | health check with interval PT0.0001S: allowed are PT0.1S to PT1H
-            create web --health tcp:80 --health-interval 99999999999999h | health check with interval PT99999999999999H: allowed are PT0.1S to PT1H
-            create web --health tcp:80 --health-timeout 0s | health check with timeout PT0S: allowed are PT0.01S to PT1M
-            create web --health tcp:80 --health-timeout 99999999999999h | health check with timeout PT99999999999999H: allowed are PT0.01S to PT1M
-            create web --health tcp:80 --health-retries 0 | health check with 0 retries: allowed are 1 to 100
-            drain web web.1 --within soon | --within: "soon" is no time: allowed are hours, minutes and seconds like 12h or 1h30m
-            drain web web.1 --within 25h | --within 25h: allowed are 0s to 24h
-            drain web web.1 --within -1s | --within -1s: allowed are 0s to 24h
-            drain web web.1 --within 99999999999999h | --within 99999999999999h: allowed are 0s to 24h
-            drain web web.1 --within 5m --resume | both --within 5m and --resume are given: leave out the one or the other
+            create web --vip 10.0.0.5 --mode dnsrr | service "web" has VIPs [10.0.0.5] in DNS round robin mode: remove the VIPs or use VIP mode
+            create web --health icmp | invalid health check "icmp": expected tcp:PORT or udp:PORT
+            create web --health tcp:0 | invalid health check port 0: expected 1 to 65535
+            create web --health-interval 1s | a health check interval, timeout or retry count needs a health check: add tcp:PORT or udp:PORT
+            create web --health-timeout 1s | a health check interval, timeout or retry count needs a health check: add tcp:PORT or udp:PORT
+            create web --health-retries 0 | a health check interval, timeout or retry count needs a health check: add tcp:PORT or udp:PORT
+            create web --health tcp:80 --health-interval soon | --health-interval: "soon" is not a valid duration: expected hours, minutes and seconds, such as 12h or 1h30m
+            create web --health tcp:80 --health-interval 0s | invalid health check interval PT0S: expected PT0.1S to PT1H
+            create web --health tcp:80 --health-interval 0.0001s | invalid health check interval PT0.0001S: expected PT0.1S to PT1H
+            create web --health tcp:80 --health-interval 99999999999999h | invalid health check interval PT99999999999999H: expected PT0.1S to PT1H
+            create web --health tcp:80 --health-timeout 0s | invalid health check timeout PT0S: expected PT0.01S to PT1M
+            create web --health tcp:80 --health-timeout 99999999999999h | invalid health check timeout PT99999999999999H: expected PT0.01S to PT1M
+            create web --health tcp:80 --health-retries 0 | invalid health check retries 0: expected 1 to 100
+            drain web web.1 --within soon | --within: "soon" is not a valid duration: expected hours, minutes and seconds, such as 12h or 1h30m
+            drain web web.1 --within 25h | invalid --within 25h: expected 0s to 24h
+            drain web web.1 --within -1s | invalid --within -1s: expected 0s to 24h
+            drain web web.1 --within 99999999999999h | invalid --within 99999999999999h: expected 0s to 24h
+            drain web web.1 --within 5m --resume | --within 5m and --resume cannot be combined: use only one
             """)
     void aServiceThatCannotBeIsSaidSoBeforeANodeIsAsked(String arguments, String reason) {
         assertThat(run(("service " + arguments + " --control /nonexistent").split(" ")))
@@ -249,15 +264,15 @@ class CommandLineTest {
     /** No node runs here, which would be said instead. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            network create back@end | network name "back@end": allowed are 1 to 63 letters, digits, dots, underscores and hyphens, a letter or digit first, and something between dots and behind them
+            network create back@end | invalid network name "back@end": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots
             network create backend --subnet 10.1.0.0 | not a CIDR: "10.1.0.0" (like 10.0.0.0/24 or fd00::/64)
-            network create backend --opt fast | --opt fast: allowed are encrypted, gateway and com.docker.network.driver.mtu=N
-            network create backend --mtu 100 | network "backend": MTU 100: allowed are 576 to 65535 (1280 with IPv6), or 0 for what the underlay leaves
-            endpoint attach --name db --netns db --pid 1 | both --netns db and --pid 1 are given: keep one
-            endpoint attach --name db --pid 0 | --pid 0: allowed are the numbers of running processes, from 1
-            endpoint attach --name db --netns .. | --netns "..": allowed are a name such as web1, and a path
+            network create backend --opt fast | invalid --opt fast: expected encrypted, gateway or com.docker.network.driver.mtu=N
+            network create backend --mtu 100 | network "backend": invalid MTU 100: expected 576 to 65535 (at least 1280 with IPv6), or 0 to derive it from the underlay
+            endpoint attach --name db --netns db --pid 1 | --netns db and --pid 1 cannot be combined: use only one
+            endpoint attach --name db --pid 0 | invalid --pid 0: expected the ID of a running process, 1 or greater
+            endpoint attach --name db --netns .. | invalid --netns "..": expected a name such as web1, or a path
             endpoint attach --name db --ip 10.1.0 | not an IP address: "10.1.0" (like 10.0.0.2 or fd00::2)
-            endpoint attach --name db --weight 0 | endpoint "db": weight 0: allowed are 1 to 100
+            endpoint attach --name db --weight 0 | endpoint "db": invalid weight 0: expected 1 to 100
             """)
     void whatCannotBeWantedIsSaidSoBeforeANodeIsAsked(String arguments, String reason) {
         assertThat(run((arguments + " --control /nonexistent").split(" "))).isEqualTo(2);
@@ -323,7 +338,7 @@ class CommandLineTest {
                 """.formatted(address));
 
         assertThat(run("run", "--check", "--config", file.toString())).isZero();
-        assertThat(out.toString()).isEqualToIgnoringNewLines(file + ": node host1 is well described");
+        assertThat(out.toString()).isEqualToIgnoringNewLines(file + ": the configuration of node host1 is valid");
     }
 
     @Test
@@ -346,8 +361,8 @@ class CommandLineTest {
                 10.20.0.128/26       gateway 10.20.0.129      endpoints 61
                 10.20.0.192/26       gateway 10.20.0.193      endpoints 61
                 10.20.1.0/26         gateway 10.20.1.1        endpoints 61
-                left of 10.20.0.0/16 cut into /26: 1019 of 1024
-                left of 10.30.0.0/16 cut into /26: 1024 of 1024
+                free in 10.20.0.0/16 cut into /26: 1019 of 1024
+                free in 10.30.0.0/16 cut into /26: 1024 of 1024
                 """);
     }
 
@@ -377,7 +392,7 @@ class CommandLineTest {
         assertThat(out.toString().lines()).hasSize(3);
         assertThat(err.toString())
                 .isEqualToIgnoringNewLines(
-                        "10.0.0.0/30 cut into /31 is exhausted: 2 of 2 are granted or in quarantine");
+                        "10.0.0.0/30 cut into /31 is exhausted: 2 of 2 are allocated or in quarantine");
     }
 
     @Test

@@ -145,10 +145,10 @@ class CompletionLiveTest {
 
     @Test
     void fishAndZshShowWhatEachWordIs() throws IOException {
-        assertThat(askFish("overlay-node node r"))
-                .containsExactly(
-                        "rm\tRemoves nodes from the swarm: their certificates are refused, the gossip and data path keys are rotated, and their addresses are released");
+        assertThat(askFish("overlay-node node r")).containsExactly("rm\tRemove one or more nodes from the swarm");
         assertThat(askZsh("overlay-node node ")).contains("promote");
-        assertThat(home.resolve("shown")).content().containsPattern("promote +-- Makes managers of workers");
+        assertThat(home.resolve("shown"))
+                .content()
+                .containsPattern("promote +-- Promote one or more workers to manager");
     }
 }

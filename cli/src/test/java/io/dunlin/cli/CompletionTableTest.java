@@ -39,10 +39,11 @@ class CompletionTableTest {
     void tellsWhatAnOptionTakes() {
         assertThat(TABLE.get("run"))
                 .contains(
-                        "--config:/:The node's file (YAML, see below)", "--check:-:Check the file and do nothing else")
+                        "--config:/:Read the configuration from FILE (YAML, see below)",
+                        "--check:-:Validate the configuration file and exit")
                 .anyMatch(line -> line.startsWith("--log-level:error warn info debug trace:"))
                 .anyMatch(line -> line.startsWith("--dns:*:"));
-        assertThat(TABLE.get("swarm join-token")).contains(":worker manager:What they are to be");
+        assertThat(TABLE.get("swarm join-token")).contains(":worker manager:The role that the token grants");
     }
 
     /** Shells know enums by the labels alone. */

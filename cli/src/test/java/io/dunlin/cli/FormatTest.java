@@ -171,8 +171,8 @@ class FormatTest {
                 .isEqualTo(2);
         assertThat(err.toString().lines())
                 .containsExactly("Invalid value for option '--format': expected one of [JSON, TABLE] (case-insensitive)"
-                        + " but was '{{.Name}}' (overlay-node " + command.replaceFirst(" (self|web)$", "")
-                        + " --help shows what is allowed)");
+                        + " but was '{{.Name}}' (see overlay-node " + command.replaceFirst(" (self|web)$", "")
+                        + " --help)");
         assertThat(out.toString()).isEmpty();
     }
 
@@ -180,6 +180,7 @@ class FormatTest {
     void twoFormatsAreOneTooMany() {
         assertThat(Main.run(new PrintWriter(out), new PrintWriter(err), "node", "ls", "--json", "--format", "table"))
                 .isEqualTo(2);
-        assertThat(err.toString().lines()).containsExactly("both --json and --format table are given: keep one");
+        assertThat(err.toString().lines())
+                .containsExactly("--json and --format table cannot be combined: use only one");
     }
 }

@@ -32,7 +32,7 @@ class LaunchTest {
 
         assertThat(process.exitValue()).isEqualTo(2);
         assertThat(said.lines()).hasSize(1);
-        assertThat(said).startsWith("overlay-node needs Java 25 or newer, and this is Java ");
+        assertThat(said).startsWith("overlay-node needs Java 25 or newer, but this is Java ");
     }
 
     /** A node's start is short because little is loaded: the gossip command's libraries are not among it. */
@@ -45,7 +45,7 @@ class LaunchTest {
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(process.waitFor()).as(said).isZero();
-        assertThat(said).contains("io.dunlin.cli.RunCommand", "node host1 is well described");
+        assertThat(said).contains("io.dunlin.cli.RunCommand", "the configuration of node host1 is valid");
         assertThat(said).doesNotContain("io.netty.");
     }
 

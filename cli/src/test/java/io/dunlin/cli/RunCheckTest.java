@@ -41,23 +41,23 @@ class RunCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            dataPath: {address: 0.0.0.0}                                                      | not the address of one host
-            dataPath: {address: 224.0.0.5}                                                    | not the address of one host
-            dataPath: {ADDRESS, socket: portable, workers: 2}                                 | has one worker
+            dataPath: {address: 0.0.0.0}                                                      | not a unicast address
+            dataPath: {address: 224.0.0.5}                                                    | not a unicast address
+            dataPath: {ADDRESS, socket: portable, workers: 2}                                 | supports one worker
             dataPath: {ADDRESS, socket: portable}; networks: [{NET, endpoints: [{name: e}]}]  | needs a TUN device
             dataPath: {ADDRESS, port: 7946}; gossip: {}                                       | both listen on UDP port 7946
             networks: [{NET, mtu: 65535}]                                                     | does not fit
-            networks: [{NET, endpoints: [{name: e, gateway: true}]}]                          | namespace of the node
+            networks: [{NET, endpoints: [{name: e, gateway: true}]}]                          | node's own network namespace
             networks: [{NET, endpoints: [{name: e, device: "a%s"}]}]                          | printable ASCII
-            networks: [{NET, endpoints: [{name: e, device: lo}]}]                             | has a device lo
+            networks: [{NET, endpoints: [{name: e, device: lo}]}]                             | device lo already exists
             networks: [{NET, endpoints: [{name: e, routes: [10.0.0.0/24]}]}]                  | own subnet
             networks: [{NET, endpoints: [{name: e, routes: [10.9.0.0/24, 10.9.0.0/24]}]}]     | given twice
-            networks: [{NET, remotes: [{name: r, addresses: [10.0.0.3], vtep: 224.0.0.1}]}]   | not the address of one host
+            networks: [{NET, remotes: [{name: r, addresses: [10.0.0.3], vtep: 224.0.0.1}]}]   | not a unicast address
             networks: [{name: b, subnets: [224.0.0.0/24]}]                                    | overlaps multicast
             networks: [{name: b, subnets: [169.254.0.0/24], endpoints: [{name: e}]}]          | overlaps link-local
             networks: [{name: b, subnets: [10.0.0.0/30], services: [{name: s}, {name: t}]}]   | needs 2 addresses
             dataPath: {ADDRESS, port: 5000}; networks: [{NET, services: [{name: s, publish: ["5000:53/udp"]}]}] | data-path port
-            gossip: {advertise: 0.0.0.0}                                                      | advertise the address of one host
+            gossip: {advertise: 0.0.0.0}                                                      | advertise a unicast address
             gossip: {join: ["192.0.2.2:0"]}                                                   | cannot join
             gossip: {join: ["fd00::2:7946"]}                                                  | write [fd00::2]:7946
             gossip: {listen: "fd00::2:17946"}                                                 | as in [fd00::2]:17946
@@ -67,7 +67,7 @@ class RunCheckTest {
             metrics: 9000; ui: "0.0.0.0:9000"                                                 | both listen on TCP port 9000
             pools: {stateFile: missing/pools}                                                 | does not exist
             pools: {stateFile: .}                                                             | not a regular file
-            control: .                                                                        | taken by a directory
+            control: .                                                                        | is an existing directory
             """)
     void refusesAFileThatCannotWork(String lines, String reason) throws IOException {
         assertThat(check(lines)).isEqualTo(ExitCode.BAD_INPUT);

@@ -14,6 +14,6 @@ class ShellWordsTest {
         assertThat(ShellWords.split(" ")).isEmpty();
         assertThatThrownBy(() -> ShellWords.split("sh -c 'echo"))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining("has no end");
+                .hasMessageContaining("unterminated quote");
     }
 }

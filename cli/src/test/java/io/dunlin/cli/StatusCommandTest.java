@@ -78,6 +78,6 @@ class StatusCommandTest {
         assertThat(StatusCommand.lines(status))
                 .hasSize(25)
                 .startsWith("node host1, data path , everything is up", "no other node is known")
-                .endsWith("  and 280 more: --json has all");
+                .endsWith("  and 280 more (use --json to list all)");
     }
 }

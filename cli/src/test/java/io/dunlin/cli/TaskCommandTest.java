@@ -42,18 +42,18 @@ class TaskCommandTest {
     /** No node runs here, which would be said instead. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            create | web nginx | "nginx" is one word too many: a service that runs an image has its name after --name, like --name web nginx
-            create | -- sleep 9 | the service has no name: give one with --name
-            create | --name web nginx --replicas 3 | "--replicas" stands behind the image nginx: options of this command go before it, and those of the image after --
-            create | --replicas 3 web | service "web" runs nothing, and yet there are options for its tasks (replicas): give an image after --name web, or a program after --
-            create | --mode replicated web | service "web" runs nothing, and yet there are options for its tasks: give an image after --name web, or a program after --
-            create | --name web --update-order newest nginx | --update-order newest: allowed are stop-first and start-first
-            create | --name web --mount type=volume,source=a,target=/b nginx | mount "type=volume,source=a,target=/b": allowed are /on/the/host:/inside[:ro] and type=bind,source=/on/the/host,target=/inside[,readonly]
-            scale | web | "web": allowed is SERVICE=COUNT, like web=5
-            scale | web=-1 | "web=-1": allowed is SERVICE=COUNT, like web=5
-            update | web | nothing is to change: give --publish-add, --publish-rm, --image or another option
-            update | --args='a web | the quote ' has no end: 'a
-            logs | --tail 10001 web | --tail 10001: allowed are 0 to 10000
+            create | web nginx | unexpected argument "nginx": to run an image, set the service name with --name, as in --name web nginx
+            create | -- sleep 9 | missing service name: set it with --name
+            create | --name web nginx --replicas 3 | "--replicas" follows the image nginx: put options of this command before the image, and the image's arguments after --
+            create | --replicas 3 web | service "web" has no image or program, but task options are set (replicas): specify an image after --name web, or a program after --
+            create | --mode replicated web | service "web" has no image or program, but task options are set: specify an image after --name web, or a program after --
+            create | --name web --update-order newest nginx | invalid --update-order newest: expected stop-first or start-first
+            create | --name web --mount type=volume,source=a,target=/b nginx | invalid mount "type=volume,source=a,target=/b": expected /on/the/host:/inside[:ro] or type=bind,source=/on/the/host,target=/inside[,readonly]
+            scale | web | invalid argument "web": expected SERVICE=COUNT, such as web=5
+            scale | web=-1 | invalid argument "web=-1": expected SERVICE=COUNT, such as web=5
+            update | web | nothing to update: specify --publish-add, --publish-rm, --image or another option
+            update | --args='a web | unterminated quote ' in: 'a
+            logs | --tail 10001 web | invalid --tail 10001: expected 0 to 10000
             """, quoteCharacter = '`')
     void aTaskThatCannotBeIsSaidSoBeforeANodeIsAsked(String command, String arguments, String reason) {
         var err = new StringWriter();

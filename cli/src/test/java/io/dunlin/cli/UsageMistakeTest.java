@@ -22,25 +22,25 @@ class UsageMistakeTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            stat                         | unknown command "stat": did you mean "stats"? (overlay-node --help
-            version                      | unknown command "version": did you mean "--version"? (overlay-node --help
-            fly                          | unknown command "fly" (overlay-node --help
-            service creat web            | unknown command "creat": did you mean "create"? (overlay-node service --help
-            service help                 | unknown command "help": did you mean "--help"? (overlay-node service --help
-            help servise                 | unknown command "servise": did you mean "service"? (overlay-node --help
-            help run fast                | unexpected argument "fast" (overlay-node run --help
-            --debgu info                 | unknown option "--debgu": did you mean "--debug"? (overlay-node --help
-            run --confg node.yaml        | unknown option "--confg": did you mean "--config"? (overlay-node run --help
-            run --confg=node.yaml        | unknown option "--confg=node.yaml": did you mean "--config"? (overlay-node run --help
-            run config node.yaml         | unexpected argument "config": did you mean "--config"? (overlay-node run --help
-            run -c node.yaml --chek      | unknown option "--chek": did you mean "--check"? (overlay-node run --help
-            run -c node.yaml other.yaml  | unexpected argument "other.yaml" (overlay-node run --help
-            run node.yaml                | unexpected argument "node.yaml" (overlay-node run --help
+            stat                         | unknown command "stat": did you mean "stats"? (see overlay-node --help
+            version                      | unknown command "version": did you mean "--version"? (see overlay-node --help
+            fly                          | unknown command "fly" (see overlay-node --help
+            service creat web            | unknown command "creat": did you mean "create"? (see overlay-node service --help
+            service help                 | unknown command "help": did you mean "--help"? (see overlay-node service --help
+            help servise                 | unknown command "servise": did you mean "service"? (see overlay-node --help
+            help run fast                | unexpected argument "fast" (see overlay-node run --help
+            --debgu info                 | unknown option "--debgu": did you mean "--debug"? (see overlay-node --help
+            run --confg node.yaml        | unknown option "--confg": did you mean "--config"? (see overlay-node run --help
+            run --confg=node.yaml        | unknown option "--confg=node.yaml": did you mean "--config"? (see overlay-node run --help
+            run config node.yaml         | unexpected argument "config": did you mean "--config"? (see overlay-node run --help
+            run -c node.yaml --chek      | unknown option "--chek": did you mean "--check"? (see overlay-node run --help
+            run -c node.yaml other.yaml  | unexpected argument "other.yaml" (see overlay-node run --help
+            run node.yaml                | unexpected argument "node.yaml" (see overlay-node run --help
             """)
     void saysWhichWordIsUnknownAndWhichWasMeant(String arguments, String message) {
         assertThat(run(arguments)).isEqualTo(2);
 
-        assertThat(err.toString()).isEqualToNormalizingNewlines(message + " shows what is allowed)\n");
+        assertThat(err.toString()).isEqualToNormalizingNewlines(message + ")\n");
         assertThat(out.toString()).isEmpty();
     }
 
@@ -62,6 +62,6 @@ class UsageMistakeTest {
                 Files.writeString(directory.resolve("node.yaml"), "node: host1\ndataPath: {address: 203.0.113.1}\n");
 
         assertThat(run("run --check -c " + file)).isZero();
-        assertThat(out.toString()).isEqualToIgnoringNewLines(file + ": node host1 is well described");
+        assertThat(out.toString()).isEqualToIgnoringNewLines(file + ": the configuration of node host1 is valid");
     }
 }
