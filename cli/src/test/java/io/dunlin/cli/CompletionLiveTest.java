@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Completion in the real shells, with each script in the place that its shell takes it from. */
+@Tag("slow")
 class CompletionLiveTest {
     /** Sets what bash sets when somebody types Tab, and says what the function answers. */
     private static final String ASK_BASH = """

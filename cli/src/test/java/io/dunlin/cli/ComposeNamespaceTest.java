@@ -15,10 +15,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Does what docs/docker.md tells a newcomer to do, on three {@linkplain DockerHost hosts}: its Compose file, its commands, and what they print. */
+@Tag("slow")
 class ComposeNamespaceTest {
     private static final Path PAGE = Path.of("..", "docs", "docker.md");
     private static final Pattern FILE = Pattern.compile("```yaml\n# compose.yaml\n(.*?)```", Pattern.DOTALL);

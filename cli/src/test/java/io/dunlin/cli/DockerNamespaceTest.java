@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Containers of two {@linkplain DockerHost hosts} in one overlay network. Each test has containers of its own.
  * The first host has an ordinary resolv.conf, and the second one that of systemd-resolved.
  */
+@Tag("slow")
 class DockerNamespaceTest {
     @TempDir
     private static Path directory;

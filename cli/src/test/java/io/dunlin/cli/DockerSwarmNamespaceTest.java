@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Containers on a {@linkplain DockerHost host} whose node is in a swarm: the managers grant their addresses. */
+@Tag("slow")
 class DockerSwarmNamespaceTest {
     @Test
     void containersUseTheSwarmsNetworksAndOutliveTheNode(@TempDir Path directory) throws IOException {

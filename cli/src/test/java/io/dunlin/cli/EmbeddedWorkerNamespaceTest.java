@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** An embedded node does the same work as the {@code overlay-node} hosts of its swarm: h1 is such a host and the manager, and h2 embeds a worker. */
+@Tag("slow")
 class EmbeddedWorkerNamespaceTest {
     @ParameterizedTest
     @CsvSource({"dockerd, /run/docker.sock", "podman, /run/podman/podman.sock"})

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * </pre>
  */
 @Timeout(120)
+@Tag("slow")
 class ExecGatewayNamespaceTest {
     private static final String OUTSIDE = "203.0.113.10";
     private static final String[] HEAR = {"socat", "-u", "TCP:" + OUTSIDE + ":80,retry=50,interval=0.1", "-"};

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code run --ui} as a person sees it, in Chromium. Node and browser are in one namespace, which leads nowhere. */
 @Timeout(180)
+@Tag("slow")
 class PageNamespaceTest {
     /** A path that is a namespace's as well as any other, and would run a script as markup. */
     private static final String MARKUP = "/run/netns/<img src=x onerror=document.title=1>";

@@ -16,10 +16,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Podman's containers on two hosts find each other by name, in a network that nobody has made before them. */
+@Tag("slow")
 class PodmanNamespaceTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

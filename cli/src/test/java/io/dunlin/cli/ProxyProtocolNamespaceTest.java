@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  *      └── 192.168.39.0/24 ──┴─────────────────────────┴───────────────────────────────┘
  * </pre>
  */
+@Tag("slow")
 class ProxyProtocolNamespaceTest {
     private static final String BALANCER = "balancer";
     private static final String BALANCER_ADDRESS = "203.0.113.20";

@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  *       └────────────────┴───── 192.168.39.0/24 ─┴─────────────────┴────────────────────┘
  * </pre>
  */
+@Tag("slow")
 class ReverseProxiesNamespaceTest {
     private static final Path PAGE = Path.of("..", "docs", "reverse-proxies.md");
     private static final Pattern COMMAND = Pattern.compile("host(\\d)\\$ overlay-node (.*)");

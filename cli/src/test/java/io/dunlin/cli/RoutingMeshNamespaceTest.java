@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  *      └────────────────────────┴── 192.168.39.0/24 ──┴──────────────────┘
  * </pre>
  */
+@Tag("slow")
 class RoutingMeshNamespaceTest {
     private static final int REFUSED = 7; // curl's exit code
     private static final int BYTES = 50_000_000;

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  *      └──────────────────────┴── 192.168.39.0/24 ──┴──────────────────┘
  * </pre>
  */
+@Tag("slow")
 class SctpPortNamespaceTest {
     private static final String CLIENT = "203\\.0\\.113\\.1[01]";
     private static final List<String> NAMES = List.of("one", "two");

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The introduction to services with images, as Docker's users know it. */
+@Tag("slow")
 class ServiceContainersNamespaceTest {
     @ParameterizedTest
     @ValueSource(strings = {"dockerd", "podman"})

@@ -15,10 +15,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Services that run programs on three hosts, as people type them. */
+@Tag("slow")
 class ServiceTasksNamespaceTest {
     @TempDir
     private Path directory;

@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * endpoints in memory.
  */
 @Timeout(120)
+@Tag("slow")
 class ShownKeysLiveTest {
     private static final Duration THIRTY_SECONDS = Duration.ofSeconds(30);
     private static final String A = "127.0.39.1";

@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys are shown by the command, of a node that was started so, and in nothing that a node prints. */
+@Tag("slow")
 class ShownKeysTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node tells systemd how it is. socat is systemd: it receives at the socket that the node is given. */
+@Tag("slow")
 class SupervisorLiveTest {
     @TempDir
     private Path directory;

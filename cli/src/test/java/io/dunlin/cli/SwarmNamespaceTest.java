@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  *     └────────────┴──── 192.168.39.0/24 ────┴─────────────┘
  * </pre>
  */
+@Tag("slow")
 class SwarmNamespaceTest {
     private static final String SERVED = "served by the JDK";
 

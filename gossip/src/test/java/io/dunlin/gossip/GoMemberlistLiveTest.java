@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Skipped if the Go agent cannot be built (see {@link GoMember#program}).
  */
 @Timeout(120)
+@Tag("slow")
 class GoMemberlistLiveTest {
     /**
      * The maximum detection time by memberlist's formulas, for the local profile and up to six members: two probe

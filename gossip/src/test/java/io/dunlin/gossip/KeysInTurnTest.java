@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.KeysInTurn.Listener;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests key rotation in simulated clusters: whichever keys the members have, they all stay connected and use the newest
  * shared key.
  */
+@Tag("slow")
 class KeysInTurnTest {
     private static final Duration STEP = Duration.ofMillis(100);
     private static final int SEEDS = 3;

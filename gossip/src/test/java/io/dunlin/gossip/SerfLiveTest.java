@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
  * {@link SerfMember}).
  */
 @Timeout(120)
+@Tag("slow")
 class SerfLiveTest {
     /** The maximum detection time by memberlist's formulas; see {@link GoMemberlistLiveTest}. */
     private static final Duration DETECTION = Duration.ofSeconds(2 * 5 + 18 + 1);

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * Skipped if the Go agent cannot be built, or Serf is not installed.
  */
 @Timeout(120)
+@Tag("slow")
 class TurningKeysLiveTest {
     private static final int TURNS = 5;
     private static final byte[] RING_KEY = key(100);

@@ -20,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests interoperation with independent ESP implementations: tshark, and scapy, which also supports extended sequence
  * numbers. Skipped with a reason if they are not installed (Debian: tshark, python3-scapy).
  */
+@Tag("slow")
 class EspReadersLiveTest {
     private static final int UDP = 17;
     private static final Spi SPI = new Spi(0x8123_4567);

@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Parses the metrics of two nodes with the official Prometheus Python client (Debian: python3-prometheus-client). */
+@Tag("slow")
 class ExpositionLiveTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

@@ -8,6 +8,7 @@ import io.dunlin.testkit.Await;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * </pre>
  */
 @Timeout(120)
+@Tag("slow")
 class BlockedDataPathNamespaceTest {
     private Hosts hosts;
 

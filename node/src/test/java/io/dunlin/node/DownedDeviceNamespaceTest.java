@@ -6,9 +6,11 @@ import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NamespaceLab;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A workload that sets its interface down and up, as scripts do that renew a network. */
+@Tag("slow")
 class DownedDeviceNamespaceTest {
     @Test
     void itsAddressesAndRoutesComeBack() throws Exception {

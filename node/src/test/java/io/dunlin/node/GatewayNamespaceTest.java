@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs of others reach the outside through their node, in a {@link GatewayLab}. */
 @Timeout(180)
+@Tag("slow")
 class GatewayNamespaceTest {
     private static final String OUTSIDE = GatewayLab.OUTSIDE;
     private static final String OUTSIDE_IPV6 = GatewayLab.OUTSIDE_IPV6;

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is hard about the way to the outside, in a {@link GatewayLab}: many connections, slow readers, servers that die, and datagrams that take several packets. */
 @Timeout(240)
+@Tag("slow")
 class GatewayTrafficNamespaceTest {
     private static final int CONNECTIONS = 2000;
     private static final int BYTES = 60_000_000;

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * </pre>
  */
 @Timeout(120)
+@Tag("slow")
 class GossipCaptureNamespaceTest {
     private static final int ENOUGH = 150;
     private static final byte[] JOIN_KEY = new byte[16];

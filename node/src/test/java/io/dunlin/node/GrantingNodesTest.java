@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Networks without subnets and endpoints without addresses, on nodes on loopback, endpoints in memory: no privilege needed. */
 @Timeout(120)
+@Tag("slow")
 class GrantingNodesTest {
     private static final NetworkSpec BACKEND = NetworkSpec.named("backend");
 

@@ -20,6 +20,7 @@ import okhttp3.Response;
 import okio.Buffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** OkHttp's client and server on an endpoint's sockets, with nginx, curl and wrk in w2 of {@link SocketsLab}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before the first test
+@Tag("slow")
 class HttpSocketsNamespaceTest {
     private static final int LARGE = LongProofs.either(50, 1000) * 1_000_000;
     private static final String SERVED = "http://10.0.0.2:80/";

@@ -9,6 +9,7 @@ import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>Over IPv6 the nodes are fd39::1 and fd99::2.
  */
 @Timeout(180)
+@Tag("slow")
 class PathMtuNamespaceTest {
     private Hosts hosts;
 

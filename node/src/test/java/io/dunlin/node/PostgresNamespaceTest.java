@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.postgresql.copy.CopyManager;
 /** PostgreSQL and its JDBC driver, which dials by an endpoint's sockets: w2 of {@link SocketsLab} has the server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before the first test
+@Tag("slow")
 class PostgresNamespaceTest {
     private static final String URL = "jdbc:postgresql://10.0.0.3:" + Postgres.PORT
             + "/postgres?sslmode=disable&gssEncMode=disable&prepareThreshold=1&socketFactory="

@@ -10,6 +10,7 @@ import io.dunlin.vxlan.packet.DropReason;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * </pre>
  */
 @Timeout(120)
+@Tag("slow")
 class ReorderedFragmentsNamespaceTest {
     private static final String BACKWARDS = """
             import socket, struct, sys

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>A packet may be lost for two reasons, neither of which is a rotation: c was not there, or a socket or a device was full and its kernel counted
  * it.
  */
+@Tag("slow")
 class RotationUnderLoadNamespaceTest {
     private static final int ROTATIONS = LongProofs.either(8, 200);
     private static final int RESTARTS = LongProofs.either(2, 20);

@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Flows to a service whose backends are on several nodes: how they are shared out, and where they go when a backend ends. */
 @Timeout(120)
+@Tag("slow")
 class ServedFlowsTest {
     private static final Duration THIRTY_SECONDS = Duration.ofSeconds(30);
 

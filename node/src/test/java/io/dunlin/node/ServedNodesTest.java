@@ -21,11 +21,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Services on nodes that know a seed and a network's name. What becomes of their flows: {@link ServedFlowsTest}. */
 @Timeout(120)
+@Tag("slow")
 class ServedNodesTest {
     private static final Duration THIRTY_SECONDS = Duration.ofSeconds(30);
 

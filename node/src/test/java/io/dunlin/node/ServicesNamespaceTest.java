@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(Lifecycle.PER_CLASS)
 @ParameterizedClass(name = "encrypted {0}")
 @ValueSource(booleans = {false, true})
+@Tag("slow")
 class ServicesNamespaceTest {
     private static final KeysConfig SOON = new KeysConfig(
             RotationConfig.DEFAULT.waiting(Duration.ofSeconds(1), Duration.ofMillis(200), Duration.ofMillis(800)),

@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fragments and closing sockets of an endpoint without a device, against the Linux kernel behind a TUN endpoint, as {@link SocketsLab} draws them. */
+@Tag("slow")
 class SocketsAndLinuxNamespaceTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A program of this JVM and one of Linux talk to each other over TCP, each by its own, as {@link SocketsLab} draws them: 30 MB there and back, or a
  * gigabyte with {@code -Plong}.
  */
+@Tag("slow")
 class SocketsNamespaceTest {
     private static final long BYTES = LongProofs.either(30, 1000) * 1_000_000L;
 

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  *   h1 node a, 192.168.39.1 --- h2 node b and the member "watch", 192.168.39.2 --- h3 strangers, 192.168.39.3
  * </pre>
  */
+@Tag("slow")
 class StrangersNamespaceTest {
     private static final int SECONDS = LongProofs.either(6, 60);
     private static final int STREAMS = 64;

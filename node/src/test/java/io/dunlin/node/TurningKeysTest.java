@@ -14,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes of an encrypted cluster, on loopback, endpoints in memory: they make keys by themselves, and turn them while packets pass. */
 @Timeout(120)
+@Tag("slow")
 class TurningKeysTest {
     private static final NetworkSpec SECRET =
             NetworkSpec.named("secret").vni(4096).subnet("10.0.0.0/24").encrypted();

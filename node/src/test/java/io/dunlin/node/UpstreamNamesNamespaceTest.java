@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * </pre>
  */
 @Timeout(180)
+@Tag("slow")
 class UpstreamNamesNamespaceTest {
     private static final String HOSTS_RESOLVER = "127.0.0.1";
     private static final int TASKS = 60;

@@ -11,10 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link NodeConfig#workers} and {@link NodeConfig#offloads}: two nodes on two hosts, as in {@link NodePairNamespaceTest}. */
 @SuppressWarnings("NullAway.Init") // each test calls start() first
+@Tag("slow")
 class WorkersNamespaceTest {
     private static final NetworkSpec BACKEND =
             NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The procedures of "Disaster recovery" in docs/swarm.md, with nodes on loopback addresses. */
+@Tag("slow")
 class DisasterRecoveryTest {
     private static final String NETWORK = "backend";
 

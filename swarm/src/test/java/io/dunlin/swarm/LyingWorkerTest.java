@@ -36,10 +36,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A worker with a valid certificate and gossip key announces addresses without asking the managers. */
+@Tag("slow")
 class LyingWorkerTest {
     private static final String MANAGER = "127.0.139.1";
 

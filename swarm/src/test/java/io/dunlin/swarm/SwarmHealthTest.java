@@ -15,9 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each fault of a swarm appears in the health report, and disappears when it is repaired. */
+@Tag("slow")
 class SwarmHealthTest {
     private static final TaskSpec GOOD = TaskSpec.of("idle", "good");
     private static final TaskSpec FLAKY = TaskSpec.of("idle", "flaky");

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host whose address changes again while its node is still on its way to the last one, as where DHCP servers disagree. */
+@Tag("slow")
 class MovingHostNamespaceTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

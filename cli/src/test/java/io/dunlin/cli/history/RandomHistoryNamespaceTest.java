@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>With {@code -Plong} it takes an hour. {@code -Ddunlin.seed} repeats what a failure prints, {@code -Ddunlin.rounds} makes it shorter or longer.
  */
+@Tag("slow")
 class RandomHistoryNamespaceTest {
     /** Beside other tests five nodes take longer to start than on hosts of their own. */
     private static final Duration QUIET = Duration.ofSeconds(Boolean.getBoolean("dunlin.long") ? 30 : 120);

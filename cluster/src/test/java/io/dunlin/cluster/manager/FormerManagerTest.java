@@ -34,10 +34,12 @@ import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A root CA rotation locks out whoever kept the old root's key, and nobody else. */
+@Tag("slow")
 class FormerManagerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

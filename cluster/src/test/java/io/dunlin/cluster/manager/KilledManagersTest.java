@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three managers in processes of their own, killed at random moments while networks come and go: each change that was asked for is done once. With {@code -Plong} 200
  * times.
  */
+@Tag("slow")
 class KilledManagersTest {
     private static final int KILLS = Boolean.getBoolean("dunlin.long") ? 200 : 3;
     private static final String MANAGES = "manages ";

@@ -22,10 +22,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that come into a swarm, rise, sink, move and leave. */
+@Tag("slow")
 class MembershipTest {
     @TempDir
     private Path directory;

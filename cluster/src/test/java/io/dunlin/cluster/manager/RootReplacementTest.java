@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The swarm's root is replaced while nodes come and go. */
+@Tag("slow")
 class RootReplacementTest {
     @TempDir
     private Path directory;

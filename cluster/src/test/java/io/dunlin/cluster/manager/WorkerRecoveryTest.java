@@ -16,10 +16,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node keeps following its managers through full disks, damaged files and new addresses, and says what is wrong. */
+@Tag("slow")
 class WorkerRecoveryTest {
     private static final List<String> FILES = List.of("news", "managers", "level", "credentials.pem");
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * program, which was compiled against the release: on loopback, with endpoints in memory.
  */
 @Timeout(180)
+@Tag("slow")
 class MixedClusterTest {
     private static final String PROGRAM = "io/dunlin/compatibility/cluster/ClusterNode.java";
 

@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Nodes of today go on with the swarm that nodes of a release had: its manager, a worker, and a new host that has the backup. What was in it stands in the release's
  * {@code swarm.txt}.
  */
+@Tag("slow")
 class StoredSwarmTest {
     /** The node that manages the swarm, and whose backup is kept. */
     private static final String MANAGER = "host1";

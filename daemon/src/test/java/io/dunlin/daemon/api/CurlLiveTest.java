@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node's control socket, asked by curl. */
+@Tag("slow")
 class CurlLiveTest extends NodeUnderControl {
     @BeforeEach
     void requireCurl() {

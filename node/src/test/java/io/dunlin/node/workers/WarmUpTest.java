@@ -25,11 +25,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@link WarmUp} and its traffic: unprivileged, on loopback. */
+@Tag("slow")
 class WarmUpTest {
     private static final String ADDRESS = "127.0.9.1";
 
