@@ -90,7 +90,7 @@ class GrantingNodesTest {
             assertThatThrownBy(() -> attach(network, "one-too-many"))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessage("endpoint \"one-too-many\": 10.20.0.0/26 is exhausted:"
-                            + " 61 of 61 are granted or in quarantine; an address will be free soon");
+                            + " 61 of 61 are allocated or in quarantine; an address will be free soon");
         }
     }
 

@@ -55,7 +55,7 @@ class NamesTest {
     void aRefusalSaysWhatIsAllowed() {
         assertThatThrownBy(() -> EndpointSpec.named("web."))
                 .hasMessage(
-                        "endpoint name \"web.\": allowed are 1 to 63 letters, digits, dots, underscores and hyphens,"
-                                + " a letter or digit first, and something between dots and behind them");
+                        "invalid endpoint name \"web.\": expected 1 to 63 letters, digits, dots, underscores or hyphens,"
+                                + " starting with a letter or digit, with no consecutive or trailing dots");
     }
 }

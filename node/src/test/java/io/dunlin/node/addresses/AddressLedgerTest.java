@@ -215,7 +215,7 @@ class AddressLedgerTest {
         }
         ledger.release("one", new Holder("n", "e0"), 1);
         assertThat(ledger.request("one", WEB, 1, List.of()))
-                .isEqualTo(new Answer.No("10.0.0.0/29 is exhausted: 5 of 5 are granted or in quarantine"));
+                .isEqualTo(new Answer.No("10.0.0.0/29 is exhausted: 5 of 5 are allocated or in quarantine"));
         assertThat(ledger.request("one", WEB, 2, List.of(IpAddress.parse("10.0.0.2"))))
                 .isEqualTo(new Answer.NotYet());
         nowMillis += 60_000;
@@ -250,7 +250,7 @@ class AddressLedgerTest {
         create(NetworkSpec.named("two").vni(8).subnet("10.0.0.0/25"));
         assertThat(ledger.request("one", WEB, 1, List.of())).isEqualTo(has("10.0.0.2"));
         assertThat(ledger.request("two", WEB, 1, List.of()))
-                .isEqualTo(new Answer.No("10.0.0.0/25 overlaps the granted subnet 10.0.0.0/24"));
+                .isEqualTo(new Answer.No("10.0.0.0/25 overlaps the allocated subnet 10.0.0.0/24"));
         ledger.forget("one");
         nowMillis += 60_000;
         assertThat(ledger.request("two", WEB, 1, List.of())).isEqualTo(has("10.0.0.2"));

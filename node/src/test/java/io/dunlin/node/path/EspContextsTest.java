@@ -43,12 +43,12 @@ class EspContextsTest {
         var one = new Outbound(vtep, 0, Associations.outbound(0x8000_0011));
         var in = new Inbound(vtep, Associations.inbound(0x8000_0022));
         assertThatThrownBy(() -> new SecurityAssociations(List.of(one, one), List.of()))
-                .hasMessageContaining("two security associations to send to 192.0.2.2");
+                .hasMessageContaining("two outbound security associations for 192.0.2.2");
         assertThatThrownBy(() -> new SecurityAssociations(List.of(), List.of(in, in)))
                 .hasMessageContaining("SPI 0x80000022");
         assertThatThrownBy(() -> new Inbound(vtep, Associations.inbound(0x2001)))
                 .hasMessageContaining("0x00002001")
-                .hasMessageContaining("allowed are 0x80000000");
+                .hasMessageContaining("expected 0x80000000");
         assertThatThrownBy(() -> new Outbound(vtep, 65_536, Associations.outbound(5000)))
                 .hasMessageContaining("65536");
         assertThat(new SecurityAssociations(List.of(one), List.of(in)).toString())
