@@ -127,7 +127,7 @@ final class PingCheck {
                         "all",
                         "ping",
                         Verdict.SKIPPED,
-                        "this machine's kernel does not answer IPv4 echo requests, even to 127.0.0.1: reboot it"));
+                        "this machine's kernel answers no IPv4 echo requests, not even to 127.0.0.1: reboot it"));
             }
         }
         return answersIpv4;

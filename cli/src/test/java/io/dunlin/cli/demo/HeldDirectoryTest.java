@@ -63,7 +63,7 @@ class HeldDirectoryTest {
         give(theirs, SOMEBODY);
         assertThat(HeldDirectory.abandoned(shared, PREFIX)).isEmpty();
         assertThatThrownBy(() -> HeldDirectory.delete(theirs))
-                .hasMessage("directory " + theirs + " is somebody else's: it stays");
+                .hasMessage("directory " + theirs + " is owned by another user and was not deleted");
         assertThat(theirs.resolve("files").resolve("sent")).hasContent("bytes");
     }
 

@@ -166,8 +166,8 @@ class GossipAgentTest {
         assertThat(ring.primary().getEncoded()).hasSize(32);
         lines.await("refused", event -> event.get("err").textValue().contains("primary"));
         lines.await("refused", event -> event.get("err").textValue().contains("not in the ring"));
-        lines.await("refused", event -> event.get("err").textValue().contains("not base64"));
-        lines.await("refused", event -> event.get("err").textValue().contains("allowed are keyring"));
+        lines.await("refused", event -> event.get("err").textValue().contains("invalid base64"));
+        lines.await("refused", event -> event.get("err").textValue().contains("expected keyring"));
         assertThat(lines.await("keyring", event -> event.get("keys").size() == 1)
                         .toString())
                 .contains(ring.primary().fingerprint());
@@ -188,11 +188,11 @@ class GossipAgentTest {
                 + "\nmeta " + "x".repeat(513) + "\nstats\n"));
 
         for (String why : List.of(
-                "allowed are broadcast TEXT",
-                "allowed is send NAME TEXT",
+                "expected one of broadcast TEXT",
+                "expected send NAME TEXT",
                 "no member \"nobody\"",
                 "--key-file",
-                "\"b:c\": the port is no number",
+                "\"b:c\": the port is not a number",
                 "2000 bytes",
                 "513 bytes")) {
             lines.await("refused", event -> event.get("err").textValue().contains(why));

@@ -36,7 +36,7 @@ final class MappingReader {
                         .map(word -> ": did you mean \"" + word + "\"?")
                         .orElse(":");
                 throw new BadInput(file + ":" + entry.line() + ": unknown key \"" + path + key + "\"" + meant
-                        + " valid keys: " + String.join(", ", known));
+                        + " allowed here: " + String.join(", ", known));
             }
         });
     }

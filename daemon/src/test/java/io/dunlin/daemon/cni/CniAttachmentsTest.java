@@ -91,6 +91,6 @@ class CniAttachmentsTest extends NodeUnderControl {
         Files.setPosixFilePermissions(readable, PosixFilePermissions.fromString("rw-r--r--"));
         assertThatThrownBy(() -> new CniRuntimes(directory).attend(Participation.AS_TOLD, networks, file, lines::add))
                 .isInstanceOf(BadInput.class)
-                .hasMessageStartingWith("containers' interfaces: " + readable + ": mode rw-r--r--");
+                .hasMessageStartingWith("cannot load CNI state from " + readable + ": mode rw-r--r--");
     }
 }

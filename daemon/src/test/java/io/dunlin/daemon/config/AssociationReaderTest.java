@@ -62,16 +62,16 @@ class AssociationReaderTest {
         refused(
                 association(good, open),
                 "node.yaml:14: associations[0].in.keyFile: key file " + open
-                        + " has rights rw-r-----: allowed are rw------- at most: chmod 600 " + open);
+                        + " has permissions rw-r-----: expected at most rw-------: chmod 600 " + open);
         Path short19 = keyFile(directory, "short", "ab".repeat(19), "rw-------");
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", association(short19, good)))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining("has 38 hexadecimal digits: allowed are 40 (AES-128")
+                .hasMessageContaining("has 38 hexadecimal digits: expected 40 (AES-128")
                 .hasMessageContaining("72 (AES-256");
         Path text = keyFile(directory, "text", "ab".repeat(19) + "xy", "rw-------");
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", association(text, good)))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining("character 39 is no hexadecimal digit")
+                .hasMessageContaining("character 39 is not a hexadecimal digit")
                 .hasMessageNotContaining("abab");
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", association(directory.resolve("none"), good)))
                 .isInstanceOf(BadInput.class)
@@ -81,11 +81,11 @@ class AssociationReaderTest {
                         NodeFile.parse("node.yaml", association(good, good).replace("0x80000001", "0x2001")))
                 .isInstanceOf(BadInput.class)
                 .hasMessageContaining("SPI 0x00002001")
-                .hasMessageContaining("allowed are 0x80000000 to 0xffffffff");
+                .hasMessageContaining("expected 0x80000000 to 0xffffffff");
         assertThatThrownBy(() ->
                         NodeFile.parse("node.yaml", association(good, good).replace("packets: 1000", "packets: 0")))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining("0 packets by one security association; allowed are 1 to 4294967295");
+                .hasMessageContaining("0 packets for one security association: expected 1 to 4294967295");
     }
 
     @ParameterizedTest
@@ -113,10 +113,10 @@ class AssociationReaderTest {
         for (String none : List.of("0", "-1", "4294967296")) {
             assertThatThrownBy(() -> NodeFile.parse("node.yaml", good.replace("4294967000", none)))
                     .isInstanceOf(BadInput.class)
-                    .hasMessageContaining("first sequence number " + none + ": allowed are 1 to 4294967295");
+                    .hasMessageContaining("first sequence number " + none + ": expected 1 to 4294967295");
         }
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", good.replace("0x100000000", "soon")))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining("\"soon\" is no sequence number");
+                .hasMessageContaining("\"soon\" is not a valid sequence number");
     }
 }

@@ -37,10 +37,10 @@ class GatewayReaderTest {
     void anInternalNetworkHasNoWayOut() {
         assertThatThrownBy(() -> network("internal: true, gateway: true"))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining("network \"backend\" is internal, and has no way out");
+                .hasMessageContaining("network \"backend\" is internal and cannot have a gateway");
         assertThatThrownBy(() -> options("internal: true, ", ", gateway: true"))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining("endpoint \"web.1\" has no way out");
+                .hasMessageContaining("endpoint \"web.1\" cannot have a gateway");
     }
 
     @Test

@@ -42,7 +42,7 @@ class InterfaceAddressTest {
                 .isInstanceOf(BadInput.class)
                 .hasMessageStartingWith("node.yaml:2: ")
                 .hasMessageContaining(
-                        "interface \"eth77\" has no address on this host: 'ip address' lists those there are");
+                        "interface \"eth77\" has no address on this host: 'ip address' lists the available interfaces");
     }
 
     @ParameterizedTest

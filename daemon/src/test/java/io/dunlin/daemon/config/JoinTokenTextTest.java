@@ -48,7 +48,7 @@ class JoinTokenTextTest {
                 .hasMessageContaining("2 different join tokens")
                 .hasMessageNotContaining("sss");
         assertThatThrownBy(() -> read("hunter2", "UTF-8"))
-                .hasMessageContaining("has none")
+                .hasMessageContaining("contains none")
                 .hasMessageNotContaining("hunter2");
     }
 

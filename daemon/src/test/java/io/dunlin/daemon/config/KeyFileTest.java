@@ -61,7 +61,7 @@ class KeyFileTest {
                     .hasMessageNotContaining("chmod");
         }
         assertThatThrownBy(() -> KeyFile.read(directory))
-                .hasMessage("key file " + directory + " is a directory: name the file in it that holds the key");
+                .hasMessage("key file " + directory + " is a directory: specify the file that contains the key");
     }
 
     @ParameterizedTest
@@ -87,10 +87,10 @@ class KeyFileTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|has no key",
-                "# nothing|has no key",
-                "c2VjcmV0IQ==|line 1: base64 of 7 bytes: a key has 16, 24 or 32",
-                "secret secret secret|line 1: not base64",
+                "''|contains no key",
+                "# nothing|contains no key",
+                "c2VjcmV0IQ==|line 1: invalid key length of 7 bytes: expected 16, 24 or 32",
+                "secret secret secret|line 1: invalid base64",
             })
     void whatIsNoKeyIsToldWithoutBeingShown(String text, String why) throws IOException {
         Path file = file(text, "rw-------");
@@ -108,7 +108,7 @@ class KeyFileTest {
     void aFileThatIsNotThereOrTooLongIsTold() throws IOException {
         assertThatThrownBy(() -> KeyFile.read(directory.resolve("none"))).hasMessageContaining("does not exist");
         Path file = file(("#" + "x".repeat(80) + "\n").repeat(80), "rw-------");
-        assertThatThrownBy(() -> KeyFile.read(file)).hasMessageContaining("allowed are 4096");
+        assertThatThrownBy(() -> KeyFile.read(file)).hasMessageContaining("the limit is 4096");
     }
 
     /** Where a node runs as root, and whoever looks after it has made the file. */

@@ -49,10 +49,12 @@ class NamedFilesTest {
         assertThat(files.kept("pools")).isEqualTo(home.resolve("pools"));
         assertThat(files.notes())
                 .containsExactly(
-                        "node.yaml: \"keys\" is " + home.resolve("keys") + ", in the working directory. Move it to "
-                                + etc.resolve("keys") + ": relative paths begin at the node's file",
-                        "node.yaml: \"pools\" is " + home.resolve("pools") + ", in the working directory. Move it to "
-                                + etc.resolve("pools") + ": relative paths begin at the node's file");
+                        "node.yaml: \"keys\" resolved to " + home.resolve("keys")
+                                + ", in the working directory. Move it to " + etc.resolve("keys")
+                                + ": relative paths are resolved against the directory of the configuration file",
+                        "node.yaml: \"pools\" resolved to " + home.resolve("pools")
+                                + ", in the working directory. Move it to " + etc.resolve("pools")
+                                + ": relative paths are resolved against the directory of the configuration file");
 
         Files.createFile(etc.resolve("keys"));
         assertThat(files().given("keys")).isEqualTo(etc.resolve("keys"));

@@ -49,27 +49,25 @@ class NamesReaderTest {
     void refusesNamesThatCannotBe() {
         refused(
                 GOOD + "names: {upstream: [\"fe80::53%nowhere0\"]}\n",
-                "node.yaml:13: names.upstream[0]: \"fe80::53%nowhere0\": this host has no interface nowhere0 (ip address lists those there are)");
+                "node.yaml:13: names.upstream[0]: \"fe80::53%nowhere0\": this host has no interface nowhere0 (ip address lists the available interfaces)");
         refused(
                 GOOD + "names: {upstream: [\"192.0.2.53%lo\"]}\n",
-                "node.yaml:13: names.upstream[0]: \"192.0.2.53%lo\": only link-local addresses have an interface, as in fe80::1%eth0");
+                "node.yaml:13: names.upstream[0]: \"192.0.2.53%lo\": only link-local addresses can specify an interface, as in fe80::1%eth0");
         refused(
                 GOOD + "names: {upstream: [dns.example]}\n",
                 "node.yaml:13: names.upstream[0]: not an IP address: \"dns.example\" (like 10.0.0.2 or fd00::2)");
         refused(
                 GOOD + "names: {upstream: [\"192.0.2.53:0\"]}\n",
-                "node.yaml:13: names.upstream[0]: \"192.0.2.53:0\": port 0: allowed are 1 to 65535");
+                "node.yaml:13: names.upstream[0]: \"192.0.2.53:0\": invalid port 0: expected 1 to 65535");
         refused(
                 GOOD + "names: {ttl: 1.5s}\n",
-                "node.yaml:13: names: time to live of PT1.5S: allowed are whole seconds, up to a week");
-        refused(
-                GOOD + "names: {ttl: 200h}\n",
-                "node.yaml:13: names: time to live of 720000 s: allowed are 0 to 604800 s");
+                "node.yaml:13: names: invalid TTL PT1.5S: expected whole seconds, up to one week");
+        refused(GOOD + "names: {ttl: 200h}\n", "node.yaml:13: names: invalid TTL 720000 s: expected 0 to 604800 s");
         refused(
                 GOOD + "names: {timeout: 1s}\n",
-                "node.yaml:13: names: \"timeout\" is that of \"upstream\": give both (like upstream: [192.0.2.53])");
+                "node.yaml:13: names: \"timeout\" requires \"upstream\": set both (e.g. upstream: [192.0.2.53])");
         refused(
                 GOOD + "names: {upstream: [192.0.2.53], timeout: 1m}\n",
-                "node.yaml:13: names: upstream timeout PT1M: allowed are 100 ms to 30 s");
+                "node.yaml:13: names: invalid upstream timeout PT1M: expected 100 ms to 30 s");
     }
 }

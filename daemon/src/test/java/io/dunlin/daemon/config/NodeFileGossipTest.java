@@ -61,18 +61,17 @@ class NodeFileGossipTest {
     void refusesGossipThatCannotBe() {
         refused(
                 GOOD + "gossip: {listen: 0.0.0.0}\n",
-                "node.yaml:13: gossip: it listens on all addresses (0.0.0.0:7946): give the one others reach it by as"
-                        + " \"advertise\" (like advertise: 192.168.39.1)");
+                "node.yaml:13: gossip: the listen address is a wildcard (0.0.0.0:7946): set \"advertise\" to the address that other nodes should use (e.g. advertise: 192.168.39.1)");
         refused(
                 GOOD + "gossip: {join: [\"10.1.1.2:x\"]}\n",
-                "node.yaml:13: gossip.join[0]: \"10.1.1.2:x\": the port is no number: allowed is HOST:PORT, as in"
+                "node.yaml:13: gossip.join[0]: \"10.1.1.2:x\": the port is not a number: expected HOST:PORT, as in"
                         + " 10.0.0.1:7946 or [fd00::1]:7946");
         refused(
                 GOOD + "gossip: {profile: fast}\n",
-                "node.yaml:13: gossip.profile: \"fast\" is no profile: allowed are lan, wan, local");
+                "node.yaml:13: gossip.profile: \"fast\" is not a valid profile: expected one of lan, wan, local");
         refused(
                 GOOD + "gossip: {keyFile: /none/keys}\n",
-                "node.yaml:13: gossip.keyFile: key file /none/keys does not exist: head -c 32 /dev/urandom | base64 makes a key");
+                "node.yaml:13: gossip.keyFile: key file /none/keys does not exist: generate a key with head -c 32 /dev/urandom | base64");
         refused(
                 GOOD + "gossip: {seeds: []}\n",
                 "node.yaml:13: unknown key \"gossip.seeds\": allowed here: listen, advertise, join, keyFile, profile, label,"
@@ -91,12 +90,13 @@ class NodeFileGossipTest {
         assertThat(NodeFile.parse("node.yaml", gossip).node().keys()).isEqualTo(KeysConfig.DEFAULT);
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", gossip + "keys: {every: daily}\n"))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining("\"daily\" is no time: allowed are hours, minutes and seconds like 12h or 1h30m");
+                .hasMessageContaining(
+                        "\"daily\" is not a valid duration: expected hours, minutes and seconds, such as 12h or 1h30m");
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", gossip + "keys: {every: 5s}\n"))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining("interval PT5S is not longer than the grace time PT30S");
+                .hasMessageContaining("interval PT5S is not longer than the grace period PT30S");
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", GOOD + "keys: {every: 12h}\n"))
                 .isInstanceOf(BadInput.class)
-                .hasMessageContaining("keys turn among nodes whose gossip is encrypted");
+                .hasMessageContaining("key rotation requires encrypted gossip");
     }
 }

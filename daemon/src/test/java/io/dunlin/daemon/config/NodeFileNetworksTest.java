@@ -26,7 +26,7 @@ class NodeFileNetworksTest {
         assertThat(plan.networks().getFirst().spec().isInternal()).isTrue();
         refused(
                 GOOD.replace("mtu: 1450", "internal: maybe"),
-                "node.yaml:8: networks[0].internal: \"maybe\": allowed are true and false");
+                "node.yaml:8: networks[0].internal: \"maybe\": expected true or false");
     }
 
     @Test
@@ -61,37 +61,36 @@ class NodeFileNetworksTest {
                 "node.yaml:7: networks[0].subnets[0]: not a CIDR: \"10.0.0.0\" (like 10.0.0.0/24 or fd00::/64)");
         refused(
                 GOOD.replace("10.0.0.0/24,", "10.0.0.7/24,"),
-                "node.yaml:7: networks[0].subnets[0]: 10.0.0.7/24 has bits set behind its prefix: did you mean 10.0.0.0/24?");
+                "node.yaml:7: networks[0].subnets[0]: 10.0.0.7/24 has host bits set: did you mean 10.0.0.0/24?");
     }
 
     @Test
     void refusesAnAddressTwice() {
         refused(
                 GOOD.replace("[10.0.0.3]", "[10.0.0.2]"),
-                "node.yaml:12: networks[0].remotes[0]: address 10.0.0.2 of endpoint \"web.2\" is taken by endpoint \"web.1\"");
+                "node.yaml:12: networks[0].remotes[0]: address 10.0.0.2 of endpoint \"web.2\" is already used by endpoint \"web.1\"");
     }
 
     @Test
     void refusesANameTwice() {
         refused(
                 GOOD.replace("{name: web.2", "{name: web.1"),
-                "node.yaml:12: networks[0].remotes[0]: endpoint \"web.1\" is there already in network \"backend\""
-                        + " (node.yaml:10: networks[0].endpoints[0]): give each its own name");
+                "node.yaml:12: networks[0].remotes[0]: endpoint \"web.1\" is already defined in network \"backend\""
+                        + " (node.yaml:10: networks[0].endpoints[0]): use a unique name");
         refused(
                 GOOD.replace("{name: web.2", "{name: WEB.1"),
-                "node.yaml:12: networks[0].remotes[0]: endpoint \"WEB.1\" is there already in network \"backend\" (\"web.1\","
-                        + " node.yaml:10: networks[0].endpoints[0]): give each its own name, not one that differs in upper and lower"
-                        + " case alone");
+                "node.yaml:12: networks[0].remotes[0]: endpoint \"WEB.1\" is already defined in network \"backend\" (\"web.1\","
+                        + " node.yaml:10: networks[0].endpoints[0]): use a unique name (names are case-insensitive)");
         refused(
                 GOOD + "  - {name: backend, vni: 5000, subnets: [10.9.0.0/24]}\n",
-                "node.yaml:13: networks[1]: network \"backend\" is there already (node.yaml:5: networks[0]): give each its own name");
+                "node.yaml:13: networks[1]: network \"backend\" is already defined (node.yaml:5: networks[0]): use a unique name");
     }
 
     @Test
     void refusesAVniTwice() {
         refused(
                 GOOD + "  - {name: other, vni: 4096, subnets: [10.9.0.0/24]}\n",
-                "node.yaml:13: networks[1]: VNI 4096 of network \"other\" is taken by network \"backend\": give each network its own");
+                "node.yaml:13: networks[1]: VNI 4096 of network \"other\" is already used by network \"backend\": use a unique VNI");
     }
 
     @Test
@@ -100,8 +99,8 @@ class NodeFileNetworksTest {
                 GOOD
                         + "  - {name: other, vni: 5000, subnets: [10.9.0.0/24], endpoints: [{name: x, addresses: [10.9.0.2],"
                         + " namespace: /run/netns/web1, device: eth0}]}\n",
-                "node.yaml:13: networks[1].endpoints[0]: device eth0 in namespace /run/netns/web1 is taken by endpoint \"web.1\":"
-                        + " give one of them another \"device\"");
+                "node.yaml:13: networks[1].endpoints[0]: device eth0 in namespace /run/netns/web1 is already used by endpoint \"web.1\":"
+                        + " set a different \"device\" for one of them");
     }
 
     @Test
@@ -112,22 +111,21 @@ class NodeFileNetworksTest {
                         + " \"backend\"");
         refused(
                 GOOD.replace("[10.0.0.3]", "[10.0.0.1]"),
-                "node.yaml:12: networks[0].remotes[0]: address 10.0.0.1 is the gateway of 10.0.0.0/24: endpoints begin at 10.0.0.2");
+                "node.yaml:12: networks[0].remotes[0]: address 10.0.0.1 is the gateway of 10.0.0.0/24: endpoint addresses start at 10.0.0.2");
         refused(
                 GOOD.replace("[10.0.0.3]", "[10.0.0.255]"),
                 "node.yaml:12: networks[0].remotes[0]: address 10.0.0.255 is the broadcast address of 10.0.0.0/24, which no endpoint"
                         + " can have");
         refused(
                 GOOD.replace("[10.0.0.3]", "[]"),
-                "node.yaml:12: networks[0].remotes[0]: endpoint \"web.2\" has no address (like addresses: [10.0.0.2])");
+                "node.yaml:12: networks[0].remotes[0]: endpoint \"web.2\" has no address (e.g. addresses: [10.0.0.2])");
     }
 
     @Test
     void refusesASubnetWithTheUnderlaysAddress() {
         refused(
                 GOOD.replace("10.0.0.0/24", "192.168.39.0/24"),
-                "node.yaml:5: networks[0]: subnet 192.168.39.0/24 contains the data-path address 192.168.39.1: the overlay's"
-                        + " addresses must differ from the underlay's");
+                "node.yaml:5: networks[0]: subnet 192.168.39.0/24 contains the data-path address 192.168.39.1: overlay and underlay addresses must not overlap");
     }
 
     @Test
@@ -144,15 +142,14 @@ class NodeFileNetworksTest {
     void refusesARouteWithoutAnAddressOfItsVersion() {
         refused(
                 GOOD.replace("routes: [0.0.0.0/0]", "routes: [\"::/0\"]").replace(", \"fd00:a::2\"]", "]"),
-                "node.yaml:10: networks[0].endpoints[0]: route ::/0 needs an IPv6 address, and endpoint \"web.1\" has [10.0.0.2]");
+                "node.yaml:10: networks[0].endpoints[0]: route ::/0 needs an IPv6 address, but endpoint \"web.1\" has [10.0.0.2]");
     }
 
     @Test
     void refusesTheNodesOwnVtep() {
         refused(
                 GOOD.replace("vtep: 192.168.39.2", "vtep: 192.168.39.1"),
-                "node.yaml:12: networks[0].remotes[0]: VTEP 192.168.39.1 is this node's own data-path address: write the endpoint"
-                        + " under \"endpoints\", or name the VTEP it lives behind");
+                "node.yaml:12: networks[0].remotes[0]: VTEP 192.168.39.1 is this node's own data-path address: list the endpoint under \"endpoints\", or specify the VTEP of its host");
         refused(
                 GOOD.replace("vtep: 192.168.39.2", "vtep: \"fd00:39::2\""),
                 "node.yaml:12: networks[0].remotes[0]: VTEP fd00:39::2 cannot be reached from the data-path address 192.168.39.1:"
@@ -163,7 +160,6 @@ class NodeFileNetworksTest {
     void refusesTwoNamespacesForOneEndpoint() {
         refused(
                 GOOD.replace("device: eth0", "pid: 12"),
-                "node.yaml:10: networks[0].endpoints[0]: both \"namespace\" and \"pid\" are given: keep the one that names the"
-                        + " workload's namespace");
+                "node.yaml:10: networks[0].endpoints[0]: \"namespace\" and \"pid\" are mutually exclusive: remove one of them");
     }
 }

@@ -71,9 +71,7 @@ class NodeFileTest {
 
     @Test
     void refusesADuplicateKey() {
-        refused(
-                "node: a\nnode: b\n",
-                "node.yaml:2: key \"node\" stands here a second time (the first: line 1): keep one");
+        refused("node: a\nnode: b\n", "node.yaml:2: duplicate key \"node\" (first defined on line 1): keep one");
     }
 
     @Test
@@ -90,43 +88,43 @@ class NodeFileTest {
     void refusesABadPortOrVni() {
         refused(
                 GOOD.replace("port: 4789", "port: 65536"),
-                "node.yaml:2: dataPath.port: node \"host1\": data-path port 65536: allowed are 1 to 65535");
+                "node.yaml:2: dataPath.port: node \"host1\": invalid data-path port 65536: expected 1 to 65535");
         refused(
                 GOOD.replace("vni: 4096", "vni: 0"),
-                "node.yaml:6: networks[0].vni: VNI 0 is out of range: allowed are 1 to 16777215");
+                "node.yaml:6: networks[0].vni: VNI 0 is out of range: expected 1 to 16777215");
     }
 
     @Test
     void refusesAMissingKey() {
-        refused("dataPath: {address: 10.1.1.1}\n", "node.yaml:1: \"node\" is missing (like node: host1)");
-        refused("node: a\n", "node.yaml:1: \"dataPath\" is missing (like dataPath: {address: 192.168.39.1})");
+        refused("dataPath: {address: 10.1.1.1}\n", "node.yaml:1: \"node\" is missing (e.g. node: host1)");
+        refused("node: a\n", "node.yaml:1: \"dataPath\" is missing (e.g. dataPath: {address: 192.168.39.1})");
         refused(
                 GOOD.replace(", vtep: 192.168.39.2", ""),
-                "node.yaml:12: networks[0].remotes[0]: \"vtep\" is missing (like vtep: 192.168.39.2)");
+                "node.yaml:12: networks[0].remotes[0]: \"vtep\" is missing (e.g. vtep: 192.168.39.2)");
     }
 
     @Test
     void refusesAWrongType() {
         refused(
                 GOOD.replace("port: 4789", "port: \"4789\""),
-                "node.yaml:2: dataPath.port: \"4789\" is text, as it stands in quotes (like port: 4789)");
+                "node.yaml:2: dataPath.port: \"4789\" is a string because it is quoted (e.g. port: 4789)");
         refused(
                 GOOD.replace("mtu: 1450", "mtu: big"),
-                "node.yaml:8: networks[0].mtu: \"big\" is not a whole number (like mtu: 1450)");
-        refused("node: [a]\n", "node.yaml:1: node: a list is not a single value (like host1)");
+                "node.yaml:8: networks[0].mtu: \"big\" is not an integer (e.g. mtu: 1450)");
+        refused("node: [a]\n", "node.yaml:1: node: a list is not a single value (e.g. host1)");
         refused(
                 GOOD.replace("[10.0.0.3]", "10.0.0.3"),
-                "node.yaml:12: networks[0].remotes[0].addresses: \"10.0.0.3\" is not a list (like addresses: [10.0.0.3])");
+                "node.yaml:12: networks[0].remotes[0].addresses: \"10.0.0.3\" is not a list (e.g. addresses: [10.0.0.3])");
         refused(
                 "node: a\ndataPath: 10.1.1.1\n",
-                "node.yaml:2: dataPath: \"10.1.1.1\" is not a mapping (like {address: 192.168.39.1})");
+                "node.yaml:2: dataPath: \"10.1.1.1\" is not a mapping (e.g. {address: 192.168.39.1})");
     }
 
     @Test
     void refusesAnUnknownKindOfSocket() {
         refused(
                 GOOD.replace("socket: auto", "socket: fast"),
-                "node.yaml:2: dataPath.socket: \"fast\" is no kind of socket: allowed are auto, linux, portable");
+                "node.yaml:2: dataPath.socket: \"fast\" is not a valid socket type: expected one of auto, linux, portable");
     }
 
     @Test
@@ -149,38 +147,39 @@ class NodeFileTest {
     void refusesImpossibleWorkersOffloadsAndFlows() {
         refused(
                 "node: a\ndataPath: {address: 10.1.1.1, workers: 65}\n",
-                "node.yaml:2: dataPath.workers: node \"a\": 65 workers: allowed are 1 to 64, or 0 for as many as suit the machine");
+                "node.yaml:2: dataPath.workers: node \"a\": invalid number of workers 65: expected 1 to 64, or 0 to choose automatically");
         refused(
                 "node: a\ndataPath: {address: 10.1.1.1, offloads: some}\n",
-                "node.yaml:2: dataPath.offloads: \"some\": allowed are true and false");
+                "node.yaml:2: dataPath.offloads: \"some\": expected true or false");
         refused(
                 "node: a\ndataPath: {address: 10.1.1.1, maxFlows: 1000}\n",
-                "node.yaml:2: dataPath.maxFlows: node \"a\": 1000 flows of services: allowed are 1024 to 16777216");
+                "node.yaml:2: dataPath.maxFlows: node \"a\": invalid maximum number of flows 1000: expected 1024 to 16777216");
     }
 
     @Test
     void refusesWhatIsNoNodesFile() {
-        refused("", "node.yaml is empty: a node's file begins with \"node: NAME\" (overlay-node run --help shows one)");
+        refused(
+                "",
+                "node.yaml is empty: a configuration file starts with \"node: NAME\" (overlay-node run --help shows an example)");
         refused(
                 "# nothing\n",
-                "node.yaml is empty: a node's file begins with \"node: NAME\" (overlay-node run --help shows one)");
+                "node.yaml is empty: a configuration file starts with \"node: NAME\" (overlay-node run --help shows an example)");
         refused(
                 "- a\n",
-                "node.yaml:1: a list is not a node's file, which begins with \"node: NAME\" (overlay-node run --help shows one)");
-        refused("node: a\n---\nnode: b\n", "node.yaml:3: a second document begins here: one file describes one node");
+                "node.yaml:1: a list is not a node configuration, which starts with \"node: NAME\" (overlay-node run --help shows an example)");
+        refused("node: a\n---\nnode: b\n", "node.yaml:3: unexpected second YAML document: a file configures one node");
     }
 
     @Test
     void showsABlankThatIsNone() {
         refused(
                 "node:\u00a0host1\n",
-                "node.yaml:1: \"node:<U+00A0>host1\" is not a node's file, which begins with \"node: NAME\" (overlay-node run --help"
-                        + " shows one)");
+                "node.yaml:1: \"node:<U+00A0>host1\" is not a node configuration, which starts with \"node: NAME\" (overlay-node run --help shows an example)");
     }
 
     @Test
     void refusesAliasesWhichMakeMuchOutOfLittle() {
-        refused("node: &a b\ndataPath: *a\n", "node.yaml:2: aliases (*) are not taken: write the value out");
+        refused("node: &a b\ndataPath: *a\n", "node.yaml:2: aliases (*) are not supported: repeat the value instead");
     }
 
     @Test
@@ -188,7 +187,7 @@ class NodeFileTest {
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", "node: [a\n"))
                 .isInstanceOf(BadInput.class)
                 .message()
-                .startsWith("node.yaml:2: not YAML: ")
+                .startsWith("node.yaml:2: invalid YAML: ")
                 .doesNotContain("\n");
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", "node: a\u0000b\n"))
                 .isInstanceOf(BadInput.class)
@@ -240,16 +239,14 @@ class NodeFileTest {
     void aBadNameOfANodeIsToldInItsOwnLine() {
         refused(
                 "node: \"host 1\"\n\n\ndataPath: {address: 192.168.39.1}\n",
-                "node.yaml:1: node: node name \"host 1\": allowed are 1 to 63 letters, digits, dots, underscores and hyphens, a letter"
-                        + " or digit first, and something between dots and behind them");
+                "node.yaml:1: node: invalid node name \"host 1\": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots");
     }
 
     @Test
     void aBadValueIsToldInItsOwnLine() {
         refused(
                 GOOD.replace("mtu: 1450", "mtu: 100"),
-                "node.yaml:8: networks[0].mtu: network \"backend\": MTU 100: allowed are 576 to 65535 (1280 with IPv6), or 0 for what"
-                        + " the underlay leaves");
+                "node.yaml:8: networks[0].mtu: network \"backend\": invalid MTU 100: expected 576 to 65535 (at least 1280 with IPv6), or 0 to derive it from the underlay");
         refused(
                 SHORT + """
                         networks:
@@ -257,8 +254,7 @@ class NodeFileTest {
                             subnets: [10.0.0.0/24]
                             name: "back end"
                         """,
-                "node.yaml:6: networks[0].name: network name \"back end\": allowed are 1 to 63 letters, digits, dots, underscores and"
-                        + " hyphens, a letter or digit first, and something between dots and behind them");
+                "node.yaml:6: networks[0].name: invalid network name \"back end\": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots");
     }
 
     @Test
@@ -271,7 +267,7 @@ class NodeFileTest {
                 .isEqualTo(123);
         refused(
                 GOOD.replace("port: 4789", "port: \"04789\""),
-                "node.yaml:2: dataPath.port: \"04789\" is text, as it stands in quotes (like port: 4789)");
+                "node.yaml:2: dataPath.port: \"04789\" is a string because it is quoted (e.g. port: 4789)");
     }
 
     @Test
@@ -279,18 +275,18 @@ class NodeFileTest {
         Path absent = directory.resolve("absent.yaml");
         assertThatThrownBy(() -> NodeFile.read(absent))
                 .isInstanceOf(BadInput.class)
-                .hasMessage(absent + ": no such file (overlay-node run --help shows one to start from)");
+                .hasMessage(absent + ": no such file (overlay-node run --help shows an example)");
         Path large = Files.write(directory.resolve("large.yaml"), new byte[YamlReader.MAX_BYTES + 1]);
         assertThatThrownBy(() -> NodeFile.read(large))
                 .isInstanceOf(BadInput.class)
-                .hasMessage(large + " is larger than the 4194304 bytes a node's file may have");
+                .hasMessage(large + " is larger than 4194304 bytes, the limit for a configuration file");
         Path latin =
                 Files.writeString(directory.resolve("latin.yaml"), SHORT + "# Büro\n", StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> NodeFile.read(latin))
                 .isInstanceOf(BadInput.class)
-                .hasMessage(latin + ":3: this is not UTF-8 text: save the file as UTF-8");
+                .hasMessage(latin + ":3: invalid UTF-8 text: save the file as UTF-8");
         assertThatThrownBy(() -> NodeFile.read(directory))
                 .isInstanceOf(BadInput.class)
-                .hasMessage(directory + " is a directory: --config takes a node's file");
+                .hasMessage(directory + " is a directory: --config expects a configuration file");
     }
 }

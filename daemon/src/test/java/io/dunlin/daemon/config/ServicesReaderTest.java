@@ -57,20 +57,20 @@ class ServicesReaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            mode: nat | .mode: mode "nat": allowed are vip and dnsrr
-            strategy: random | .strategy: strategy "random": allowed are round-robin, least-flows and client-hash
-            ports: [80, http] | .ports[1]: port "http": allowed are 80, 80:8080 (backends listen on 8080), and both with /tcp or /udp behind
-            'vips: [10.0.0.5], mode: dnsrr' | : service "web" has VIPs [10.0.0.5] in DNS round robin mode: leave out the one or the other
-            health: icmp | : health check "icmp": allowed are tcp:PORT and udp:PORT
-            healthInterval: 1s | : a health check's interval, timeout or retries without the check: add the check, tcp:PORT or udp:PORT
-            healthTimeout: 1s | : a health check's interval, timeout or retries without the check: add the check, tcp:PORT or udp:PORT
-            healthRetries: 2 | : a health check's interval, timeout or retries without the check: add the check, tcp:PORT or udp:PORT
-            'health: "tcp:80", healthInterval: 0s' | : health check with interval PT0S: allowed are PT0.1S to PT1H
-            'health: "tcp:80", healthInterval: 0.0001s' | : health check with interval PT0.0001S: allowed are PT0.1S to PT1H
-            'health: "tcp:80", healthInterval: 99999999999999h' | : health check with interval PT99999999999999H: allowed are PT0.1S to PT1H
-            'health: "tcp:80", healthTimeout: 0s' | : health check with timeout PT0S: allowed are PT0.01S to PT1M
-            'health: "tcp:80", healthTimeout: 99999999999999h' | : health check with timeout PT99999999999999H: allowed are PT0.01S to PT1M
-            'health: "tcp:80", healthRetries: 0' | : health check with 0 retries: allowed are 1 to 100
+            mode: nat | .mode: unknown mode "nat": expected vip or dnsrr
+            strategy: random | .strategy: unknown strategy "random": expected round-robin, least-flows or client-hash
+            ports: [80, http] | '.ports[1]: invalid port "http": expected PORT[:TARGET][/tcp|/udp], such as 80, 80:8080 or 53/udp'
+            'vips: [10.0.0.5], mode: dnsrr' | : service "web" has VIPs [10.0.0.5] in DNS round robin mode: remove the VIPs or use VIP mode
+            health: icmp | : invalid health check "icmp": expected tcp:PORT or udp:PORT
+            healthInterval: 1s | : a health check interval, timeout or retry count needs a health check: add tcp:PORT or udp:PORT
+            healthTimeout: 1s | : a health check interval, timeout or retry count needs a health check: add tcp:PORT or udp:PORT
+            healthRetries: 2 | : a health check interval, timeout or retry count needs a health check: add tcp:PORT or udp:PORT
+            'health: "tcp:80", healthInterval: 0s' | : invalid health check interval PT0S: expected PT0.1S to PT1H
+            'health: "tcp:80", healthInterval: 0.0001s' | : invalid health check interval PT0.0001S: expected PT0.1S to PT1H
+            'health: "tcp:80", healthInterval: 99999999999999h' | : invalid health check interval PT99999999999999H: expected PT0.1S to PT1H
+            'health: "tcp:80", healthTimeout: 0s' | : invalid health check timeout PT0S: expected PT0.01S to PT1M
+            'health: "tcp:80", healthTimeout: 99999999999999h' | : invalid health check timeout PT99999999999999H: expected PT0.01S to PT1M
+            'health: "tcp:80", healthRetries: 0' | : invalid health check retries 0: expected 1 to 100
             """)
     void aServiceThatCannotBeIsSaidWithItsPlace(String service, String reason) {
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", withService("{name: web, " + service + "}")))
@@ -80,14 +80,14 @@ class ServicesReaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            {name: WEB} | 15: networks[0].services[1]: service "WEB" is there already in network "backend" ("web", node.yaml:14: networks[0].services[0]): give each its own name, not one that differs in upper and lower case alone
-            {name: db, vips: [10.0.0.80]} | 15: networks[0].services[1]: address 10.0.0.80 of service "db" is taken by service "web"
-            {name: db, vips: [10.0.0.2]} | 15: networks[0].services[1]: address 10.0.0.2 of service "db" is taken by endpoint "web.1"
-            {name: db, vips: [10.0.0.3]} | 15: networks[0].services[1]: address 10.0.0.3 of service "db" is taken by endpoint "web.2"
+            {name: WEB} | 15: networks[0].services[1]: service "WEB" is already defined in network "backend" ("web", node.yaml:14: networks[0].services[0]): use a unique name (names are case-insensitive)
+            {name: db, vips: [10.0.0.80]} | 15: networks[0].services[1]: address 10.0.0.80 of service "db" is already used by service "web"
+            {name: db, vips: [10.0.0.2]} | 15: networks[0].services[1]: address 10.0.0.2 of service "db" is already used by endpoint "web.1"
+            {name: db, vips: [10.0.0.3]} | 15: networks[0].services[1]: address 10.0.0.3 of service "db" is already used by endpoint "web.2"
             {name: db, vips: [10.0.1.80]} | 15: networks[0].services[1]: address 10.0.1.80 is outside the subnets [10.0.0.0/24, fd00:a::/64] of network "backend"
-            {name: db, vips: [10.0.0.1]} | 15: networks[0].services[1]: address 10.0.0.1 is the gateway of 10.0.0.0/24: services begin at 10.0.0.2
+            {name: db, vips: [10.0.0.1]} | 15: networks[0].services[1]: address 10.0.0.1 is the gateway of 10.0.0.0/24: service addresses start at 10.0.0.2
             {name: db, vips: [10.0.0.255]} | 15: networks[0].services[1]: address 10.0.0.255 is the broadcast address of 10.0.0.0/24, which no service can have
-            {name: db, vips: ["fd00:a::"]} | 15: networks[0].services[1]: address fd00:a:: is the first address of fd00:a::/64, which no service can have
+            {name: db, vips: ["fd00:a::"]} | 15: networks[0].services[1]: address fd00:a:: is the network address of fd00:a::/64, which no service can have
             """)
     void aServiceThatCannotBeBesideWhatElseIsThereIsRefused(String second, String reason) {
         String file = withService("{name: web, vips: [10.0.0.80]}\n      - " + second);
@@ -107,8 +107,7 @@ class ServicesReaderTest {
         assertThatThrownBy(() ->
                         NodeFile.parse("node.yaml", withService("{name: web, ports: [80:8080], publish: [8088:8080]}")))
                 .hasMessage(
-                        "node.yaml:14: networks[0].services[0]: service \"web\": it publishes its port 8080/tcp, and"
-                                + " offers [80:8080/tcp]");
+                        "node.yaml:14: networks[0].services[0]: service \"web\": cannot publish target port 8080/tcp: the service offers only [80:8080/tcp]");
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", withService("{name: web, publish: [7946:80]}")))
                 .hasMessageStartingWith("node.yaml:14: networks[0].services[0].publish[0]: published port 7946/tcp is");
     }

@@ -128,7 +128,7 @@ class TemporaryNodeTest {
             }
         });
         assertThat(lines.take())
-                .isEqualTo("waits for a member to answer: " + THERE + ":7946: cannot connect: Connection refused");
+                .isEqualTo("waiting for a member to respond: " + THERE + ":7946: cannot connect: Connection refused");
         start(NetworkSpec.named("backend"));
         joined.get().close();
     }
@@ -138,17 +138,17 @@ class TemporaryNodeTest {
         start(NetworkSpec.named("backend"), NetworkSpec.named("frontend"));
         assertThatThrownBy(() -> join(2, "backend"))
                 .isInstanceOf(BadInput.class)
-                .hasMessageStartingWith("the member at " + THERE + ":7946 does not take this node");
+                .hasMessageStartingWith("the member at " + THERE + ":7946 rejected this node");
         assertThatThrownBy(() -> join(1, null))
                 .isInstanceOf(BadInput.class)
                 .hasMessage("the cluster has several networks, choose one with --network: backend, frontend");
         assertThatThrownBy(() -> join(1, "back"))
                 .isInstanceOf(BadInput.class)
-                .hasMessage("the cluster has no network \"back\": there are backend, frontend");
+                .hasMessage("the cluster has no network \"back\": expected one of backend, frontend");
         try (var _ = new DatagramSocket(new InetSocketAddress(HERE, DATA_PATH_PORT))) {
             assertThatThrownBy(() -> join(1, "backend"))
                     .isInstanceOf(BadInput.class)
-                    .hasMessageStartingWith("the cluster's data path needs UDP port " + DATA_PATH_PORT + " of " + HERE);
+                    .hasMessageStartingWith("the cluster's data path needs UDP port " + DATA_PATH_PORT + " on " + HERE);
         }
     }
 }
