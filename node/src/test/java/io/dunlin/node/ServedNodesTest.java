@@ -67,7 +67,7 @@ class ServedNodesTest {
                 assertThat(endpoint.spec().addresses()).doesNotContain(vip);
             }
             assertThatThrownBy(() -> onOne.attach(EndpointSpec.named("last").inMemory()))
-                    .hasMessageContaining("is exhausted: 61 of 61 are granted or in quarantine");
+                    .hasMessageContaining("is exhausted: 61 of 61 are allocated or in quarantine");
             await(() -> service(onOne, "web") != null);
             String taken = "address " + vip + " is the VIP of service \"web\"";
             assertThatThrownBy(() -> onOne.attach(
