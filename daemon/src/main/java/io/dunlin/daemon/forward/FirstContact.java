@@ -150,8 +150,10 @@ record FirstContact(GossipConfig gossip, int dataPathPort) {
         boolean isInterrupted = Thread.interrupted(); // announce the departure even if this thread was interrupted
         try {
             member.leave(FAREWELL).get();
-        } catch (ExecutionException | InterruptedException e) {
-            // the other members' failure detectors will notice the departure
+        } catch (InterruptedException _) {
+            isInterrupted = true;
+        } catch (ExecutionException _) {
+            // The announcement is a courtesy: the other members' failure detectors will notice the departure.
         }
         if (isInterrupted) {
             Thread.currentThread().interrupt();
