@@ -1,4 +1,4 @@
-/** Docker's network driver on an overlay node: {@link io.dunlin.docker.DockerPlugin} is where to begin. */
+/** Provides a Docker network driver backed by an overlay node. Start with {@link io.dunlin.docker.DockerPlugin}. */
 @SuppressWarnings("module") // the qualified exports name modules that are compiled later
 module io.dunlin.docker {
     requires com.fasterxml.jackson.databind;

@@ -1,4 +1,4 @@
-/** An overlay node to embed in a program: {@link io.dunlin.node.OverlayNode} is where to begin. */
+/** Embeds an overlay node in an application. Start with {@link io.dunlin.node.OverlayNode}. */
 @SuppressWarnings("module") // the qualified exports name modules that are compiled later
 module io.dunlin.node {
     requires transitive io.dunlin.gossip;

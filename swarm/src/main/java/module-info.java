@@ -1,4 +1,4 @@
-/** Nodes of a swarm to embed in a program: {@link io.dunlin.swarm.SwarmNode} is where to begin. */
+/** Embeds a swarm node in an application. Start with {@link io.dunlin.swarm.SwarmNode}. */
 @SuppressWarnings("module") // the qualified exports name modules that are compiled later
 module io.dunlin.swarm {
     requires com.fasterxml.jackson.databind;

@@ -1,12 +1,13 @@
 package io.dunlin.swarm;
 
-/** Whether a node is to get work. */
+/** Determines whether the scheduler assigns tasks to a node. */
 public enum Availability {
+    /** The node can be assigned tasks. */
     ACTIVE,
 
-    /** Keeps what it has, and gets nothing new. */
+    /** The node keeps its running tasks but is assigned no new ones. */
     PAUSE,
 
-    /** Is to have nothing. */
+    /** The node is assigned no new tasks, and its running tasks are moved to other nodes. */
     DRAIN
 }

@@ -33,23 +33,24 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 
 /**
- * A swarm in the memory of one JVM, for tests of programs that embed {@link SwarmNode}: no sockets, no files, no privilege, and ready at once.
- *
+ * An in-memory swarm in a single JVM, for testing applications that embed {@link SwarmNode}. It needs no sockets, files
+ * or privileges, and is ready immediately.
  * <pre>{@code
  * try (var swarm = MemorySwarm.start()) {
  *     SwarmNode one = swarm.manager("host1");
  *     SwarmNode two = swarm.worker("host2");
  *     one.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
  *     Endpoint db = two.network("backend").attach(EndpointSpec.named("db").inMemory());
- *     swarm.cutOff("host2");                                                  // what does the program do now?
+ *     swarm.cutOff("host2"); // test how the application handles a partition
  * }
  * }</pre>
  *
- * <p>Networks, addresses, services, names, gossip, keys and packets are the real ones. What is left out is how managers come to agree: here they always do. Endpoints are {@link
- * io.dunlin.node.EndpointSpec#inMemory in memory} as well. Any thread.
+ * <p>Networks, addresses, services, DNS, gossip, keys and packets use the production code. Only Raft consensus is
+ * omitted: the managers always agree. Endpoints must also be {@link io.dunlin.node.EndpointSpec#inMemory in memory}.
+ * Thread-safe.
  */
 public final class MemorySwarm implements AutoCloseable {
-    /** Addresses for tests between networks (RFC 2544): 198.18.0.0/15. */
+    /** The start of 198.18.0.0/15, the range reserved for network benchmarks (RFC 2544). */
     private static final long FIRST_ADDRESS = 0xC612_0000L;
 
     private static final int MOST_NODES = 1000;
@@ -59,47 +60,47 @@ public final class MemorySwarm implements AutoCloseable {
     private final Set<InetAddress> cutOff = ConcurrentHashMap.newKeySet();
     private final MemoryPlatform platform =
             new MemoryPlatform((from, to) -> !cutOff.contains(from) && !cutOff.contains(to));
-    private final Map<String, Member> members = new LinkedHashMap<>(); // under this
-    private final List<TaskRunner> runners = new ArrayList<>(); // the same
+    private final Map<String, Member> members = new LinkedHashMap<>(); // guarded by this
+    private final List<TaskRunner> runners = new ArrayList<>(); // guarded by this
     private int addresses;
 
-    /** A node with what this swarm can do to it. */
+    /** A node, with the handles needed to disconnect it. */
     private record Member(SwarmNode node, MemoryPart part, InetAddress address) {}
 
     private MemorySwarm(IpamConfig pools) {
         this.managers = new MemoryManagers(host, pools, NodeConfig.VXLAN_PORT);
     }
 
-    /** Begins a swarm without nodes, whose networks get their subnets from 10.0.0.0/8. */
+    /** Creates an empty swarm that allocates subnets from 10.0.0.0/8. */
     public static MemorySwarm start() {
         return start(IpamConfig.defaults());
     }
 
-    /** The same with other pools. */
+    /** Creates an empty swarm that allocates subnets from the given address pools. */
     public static MemorySwarm start(IpamConfig pools) {
         return new MemorySwarm(pools);
     }
 
-    /** Has all nodes that are added from now on run tasks of this runner's kind. */
+    /** Registers a task runner on every node that is added after this call. */
     public synchronized MemorySwarm runs(TaskRunner runner) {
         runners.add(runner);
         return this;
     }
 
-    /** Adds a node that manages the swarm, beside others if there are some. */
+    /** Adds a manager node. A swarm can have several managers. */
     public SwarmNode manager(String name) throws IOException {
         return add(name, Role.MANAGER);
     }
 
     /**
-     * Adds a node that manages nothing.
+     * Adds a worker node.
      *
-     * @throws IllegalStateException if there is no manager yet
+     * @throws IllegalStateException if the swarm has no manager yet
      */
     public SwarmNode worker(String name) throws IOException {
         synchronized (this) {
             if (members.isEmpty()) {
-                throw new IllegalStateException("the first node of a swarm is its manager: add that first");
+                throw new IllegalStateException("the first node of a swarm must be a manager: add a manager first");
             }
         }
         return add(name, Role.WORKER);
@@ -107,10 +108,10 @@ public final class MemorySwarm implements AutoCloseable {
 
     private synchronized SwarmNode add(String name, Role role) throws IOException {
         if (members.containsKey(name)) {
-            throw new IllegalStateException("the swarm has a node " + name + " already");
+            throw new IllegalStateException("the swarm already has a node named " + name);
         }
         if (addresses == MOST_NODES) {
-            throw new IllegalStateException("a swarm in memory has at most " + MOST_NODES + " nodes");
+            throw new IllegalStateException("an in-memory swarm supports at most " + MOST_NODES + " nodes");
         }
         IpAddress address = IpAddress.ofIpv4((int) (FIRST_ADDRESS + ++addresses));
         InetAddress at = address.toInetAddress();
@@ -140,30 +141,31 @@ public final class MemorySwarm implements AutoCloseable {
     private synchronized Member require(String name) {
         Member found = members.get(name);
         if (found == null) {
-            throw new IllegalStateException("the swarm has no node " + name + ": it has " + members.keySet());
+            throw new IllegalStateException("the swarm has no node " + name + ": its nodes are " + members.keySet());
         }
         return found;
     }
 
-    /** Has a node reach nobody, and nobody reach it, as when its cable is pulled. */
+    /** Partitions a node from all other nodes in both directions, as if its network cable were unplugged. */
     public void cutOff(String name) {
         Member member = require(name);
         cutOff.add(member.address());
         member.part().cutOff(true);
     }
 
-    /** Plugs the cable in again. */
+    /** Reconnects a node that {@link #cutOff} has partitioned. */
     public void reconnect(String name) {
         Member member = require(name);
         cutOff.remove(member.address());
         member.part().cutOff(false);
     }
 
-    /** Ends all nodes. */
+    /** Stops all nodes. */
     @Override
     public synchronized void close() throws IOException {
         var failures = new ConcurrentLinkedQueue<IOException>();
-        try (var all = Executors.newVirtualThreadPerTaskExecutor()) { // each one lets its tasks' connections end
+        // in parallel, because each node drains its tasks' connections
+        try (var all = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Member member : members.values()) {
                 all.execute(() -> {
                     try {

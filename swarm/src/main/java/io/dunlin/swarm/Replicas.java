@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How many tasks a service has, on which nodes, and how they make way for those that run something newer. Immutable; each method returns a changed copy. No record, so that it can grow.
+ * The scheduling settings of a service: its replica count, placement rules and rolling update policy. Immutable; each
+ * setter returns a modified copy. This is a class rather than a record so that settings can be added compatibly.
  */
 public final class Replicas {
     private static final int ON_EVERY_NODE = -1;
@@ -19,15 +20,15 @@ public final class Replicas {
     private final Exchange exchange;
 
     /**
-     * How tasks make way for those that run something newer.
+     * The rolling update policy, which controls how tasks are replaced when their specification changes.
      *
-     * @param atATime how many at the same time; 0: all
-     * @param pause for how long a new task has to run before the next one follows
-     * @param isStartFirst whether the new task runs before the old one ends
-     * @param isTakenBack whether the service goes back to what it ran before once a new task fails. Otherwise the exchange stands still there
+     * @param atATime the number of tasks to update in parallel, or 0 to update all at once
+     * @param pause how long a new task must run before the next task is updated
+     * @param isStartFirst whether the new task starts before the old task stops
+     * @param isTakenBack whether the service is rolled back if a new task fails; otherwise the update is paused
      */
     public record Exchange(int atATime, Duration pause, boolean isStartFirst, boolean isTakenBack) {
-        /** One after the other, the old one first. */
+        /** Updates one task at a time, and stops the old task before starting the new one. */
         public static final Exchange DEFAULT = new Exchange(1, Duration.ZERO, false, false);
 
         public Exchange {
@@ -57,28 +58,34 @@ public final class Replicas {
         this.exchange = exchange;
     }
 
-    /** So many tasks, wherever there is room. */
+    /**
+     * Returns the settings of a replicated service with the given number of tasks, placed on any nodes with free
+     * capacity.
+     */
     public static Replicas of(int count) {
         return new Replicas(0, List.of(), List.of(), 0, 0, 0, Exchange.DEFAULT).count(count);
     }
 
-    /** One task on each node. */
+    /** Returns the settings of a global service, which runs one task on every node. */
     public static Replicas onEveryNode() {
         return new Replicas(ON_EVERY_NODE, List.of(), List.of(), 0, 0, 0, Exchange.DEFAULT);
     }
 
-    /** Another number of tasks, with everything else as it was. */
+    /** Sets the number of replicas. */
     public Replicas count(int other) {
         if (other < 0 || isOnEveryNode()) {
             throw new IllegalArgumentException(
                     isOnEveryNode()
-                            ? "a service that runs on every node has no number of replicas"
-                            : other + " replicas: there cannot be less than none");
+                            ? "cannot set the replica count of a global service, which runs on every node"
+                            : "the replica count must not be negative: " + other);
         }
         return new Replicas(other, constraints, spread, reservedCpus, reservedMemory, mostOnNode, exchange);
     }
 
-    /** Adds a condition on nodes, such as {@code node.role==worker}, {@code node.hostname!=host1} or {@code node.labels.zone==a}. */
+    /**
+     * Adds a placement constraint, such as {@code node.role==worker}, {@code node.hostname!=host1} or
+     * {@code node.labels.zone==a}.
+     */
     public Replicas constraint(String condition) {
         var all = new ArrayList<>(constraints);
         all.add(condition);
@@ -86,16 +93,16 @@ public final class Replicas {
     }
 
     /**
-     * Leaves out a condition.
+     * Removes a placement constraint.
      *
-     * @throws IllegalArgumentException if there is no such condition
+     * @throws IllegalArgumentException if there is no such constraint
      */
     public Replicas noConstraint(String condition) {
         var all = new ArrayList<>(constraints);
         boolean wasThere = all.removeIf(each -> plain(each).equalsIgnoreCase(plain(condition)));
         if (!wasThere) {
             throw new IllegalArgumentException(
-                    "there is no constraint \"" + condition + "\": there are " + constraints);
+                    "there is no constraint \"" + condition + "\": the current constraints are " + constraints);
         }
         return new Replicas(count, all, spread, reservedCpus, reservedMemory, mostOnNode, exchange);
     }
@@ -104,39 +111,46 @@ public final class Replicas {
         return condition.replaceAll("\\s", "");
     }
 
-    /** Spreads the tasks over the values of this first, such as {@code node.labels.zone}, and then over nodes. */
+    /**
+     * Spreads the tasks evenly over the values of a node attribute, such as {@code node.labels.zone}, and then over the
+     * nodes with each value.
+     */
     public Replicas spread(String key) {
         var all = new ArrayList<>(spread);
         all.add(key);
         return new Replicas(count, constraints, all, reservedCpus, reservedMemory, mostOnNode, exchange);
     }
 
-    /** Keeps so much of a node for each task. It comes to no node that has less left. */
+    /**
+     * Reserves CPUs and memory for each task. A task is scheduled only on a node with that much unreserved capacity.
+     */
     public Replicas reserve(double cpus, long memoryBytes) {
         if (!(cpus >= 0) || memoryBytes < 0) {
             throw new IllegalArgumentException(
-                    cpus + " processors and " + memoryBytes + " bytes: neither can be less than nothing");
+                    "reservations must not be negative: " + cpus + " CPUs, " + memoryBytes + " bytes");
         }
         return new Replicas(count, constraints, spread, cpus, memoryBytes, mostOnNode, exchange);
     }
 
-    /** Puts no more tasks on one node; 0: any number. */
+    /** Sets the maximum number of tasks per node; 0 means unlimited. */
     public Replicas mostOnNode(int most) {
         if (most < 0) {
-            throw new IllegalArgumentException(most + " tasks on a node: there cannot be less than none");
+            throw new IllegalArgumentException("the maximum number of tasks per node must not be negative: " + most);
         }
         return new Replicas(count, constraints, spread, reservedCpus, reservedMemory, most, exchange);
     }
 
+    /** Sets the rolling update policy. */
     public Replicas exchange(Exchange other) {
         return new Replicas(count, constraints, spread, reservedCpus, reservedMemory, mostOnNode, other);
     }
 
+    /** Returns whether the service is global, with one task on every node. */
     public boolean isOnEveryNode() {
         return count == ON_EVERY_NODE;
     }
 
-    /** How many tasks; 0 if it {@linkplain #isOnEveryNode() runs on every node}. */
+    /** Returns the number of replicas, or 0 if the service {@linkplain #isOnEveryNode() runs on every node}. */
     public int count() {
         return Math.max(0, count);
     }
@@ -153,15 +167,17 @@ public final class Replicas {
         return reservedCpus;
     }
 
-    /** In bytes. */
+    /** Returns the memory reserved for each task, in bytes. */
     public long reservedMemory() {
         return reservedMemory;
     }
 
+    /** Returns the maximum number of tasks per node, or 0 if it is unlimited. */
     public int mostOnNode() {
         return mostOnNode;
     }
 
+    /** Returns the rolling update policy. */
     public Exchange exchange() {
         return exchange;
     }

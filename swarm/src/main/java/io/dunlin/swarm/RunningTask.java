@@ -6,35 +6,38 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** A task that a {@link TaskRunner} has started. Any thread. */
+/** A task that a {@link TaskRunner} has started. Implementations must be thread-safe. */
 public interface RunningTask {
-    /** Returns the name of its endpoint in the network of its service. */
+    /** Returns the name of the task's endpoint in its service's network. */
     String endpoint();
 
-    /** Completes when it ends by itself, with its exit code. */
+    /** Returns a future that completes with the exit code when the task exits on its own. */
     CompletableFuture<Integer> ended();
 
     /**
-     * Whether it can be called. Until then it gets no connections.
+     * Returns whether the task is ready to accept connections. It receives none until then.
      *
-     * @param ports that it has to listen on by TCP
+     * @param ports the TCP ports on which the task must be listening
      */
     default boolean listens(Set<Integer> ports) {
         return true;
     }
 
-    /** Whether it has no open connections, so that it can end without breaking one. */
+    /** Returns whether the task has no open connections, so that stopping it would not break any. */
     default boolean isIdle() {
         return true;
     }
 
-    /** Attaches it again to its network, which the node has left and joined anew. What gets its network back by itself does nothing here. */
+    /**
+     * Reattaches the task after the node has left and rejoined its network. A task that is reattached automatically
+     * need not implement this.
+     */
     default void returnTo(OverlayNetwork network) throws IOException {}
 
     /**
-     * Ends it with all that belongs to it, also if it has ended by itself. Returns when nothing is left.
+     * Stops the task and releases its resources, even if it has already exited. Blocks until the cleanup is complete.
      *
-     * @param grace for it to end in peace
+     * @param grace the time allowed for a graceful shutdown
      */
     void end(Duration grace) throws IOException;
 }

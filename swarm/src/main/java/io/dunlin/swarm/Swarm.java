@@ -8,35 +8,41 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A swarm, as one of its nodes sees and changes it. Any thread. The library alone implements it; later versions may do more.
+ * Queries and manages a swarm through one of its nodes. Thread-safe. Only the library implements this interface, and
+ * later versions may add methods.
  *
- * <p>Nodes are named by their name, their id or its beginning, networks and services by their name or id. Everything but {@link #networks}, {@link #services} and {@link
- * #trouble} wants a manager: on a worker it fails with an {@link IOException} that names the managers. The same says that too few managers are there to decide, or that none
- * is reached. {@link IllegalStateException} means that managers refused, and why.
+ * <p>A node is identified by its name, its ID or a prefix of its ID; a network or service by its name or ID. All
+ * methods except {@link #networks}, {@link #services} and {@link #trouble} require a manager: on a worker they throw an
+ * {@link IOException} that lists the managers. An {@code IOException} is also thrown if the managers have no quorum or
+ * are unreachable. An {@link IllegalStateException} means that the managers rejected the request, and gives the reason.
  */
 public interface Swarm {
-    /** The id of the swarm. */
+    /** Returns the ID of the swarm. */
     String id();
 
-    /** Says why this node hears nothing from managers, or cannot be one; empty if all is well. */
+    /**
+     * Returns why this node has no contact with the managers or cannot act as a manager, or an empty string if there is
+     * no error.
+     */
     String trouble();
 
     // ------------------------------------------------------------------ nodes
 
+    /** Returns all nodes of the swarm. */
     List<SwarmMember> members() throws IOException;
 
-    /** Finds a node; {@code self} is the one that is asked. */
+    /** Returns the node with the given name or ID; {@code self} refers to the local node. */
     SwarmMember member(String node) throws IOException;
 
     /**
-     * Makes a node a manager or a worker. It takes up its new part by itself.
+     * Promotes a node to manager or demotes it to worker. The node switches roles automatically.
      *
-     * @throws IllegalStateException if a majority of the managers would no longer be reachable
+     * @throws IllegalStateException if the change would leave the swarm without a reachable majority of managers
      */
     SwarmMember setRole(String node, SwarmRole role) throws IOException;
 
     /**
-     * Makes a node a manager or a worker.
+     * Promotes a node to manager or demotes it to worker.
      *
      * @param isForced whether to change the role even if the swarm would lose its quorum
      */
@@ -44,82 +50,85 @@ public interface Swarm {
         return setRole(node, role);
     }
 
+    /** Activates, pauses or drains a node. */
     SwarmMember setAvailability(String node, Availability availability) throws IOException;
 
-    /** Gives a node these labels in place of those that it has. */
+    /** Replaces all labels of a node. */
     SwarmMember setLabels(String node, Map<String, String> labels) throws IOException;
 
     /**
-     * Removes a node for good. Its addresses are free, and all keys turn at once, so that it can read nothing of what is said from then on.
+     * Removes a node permanently. Its addresses are released and all keys are rotated immediately, so that it cannot
+     * decrypt later traffic.
      *
-     * @param isForced also one that is up, or a manager, even if the swarm would lose its quorum
-     * @return the node as it was
+     * @param isForced whether to remove the node even if it is up or a manager, and even if the swarm would lose its
+     *     quorum
+     * @return the node's state before the removal
      */
     SwarmMember remove(String node, boolean isForced) throws IOException;
 
     // ------------------------------------------------------------------ networks
 
-    /** All of them on a manager, and on a worker those that it takes part in. */
+    /** Returns all networks on a manager, or the networks that this node has joined on a worker. */
     List<SwarmNetwork> networks() throws IOException;
 
-    /** Makes a network, and returns it with what managers chose. */
+    /** Creates a network and returns it, including the settings that the managers chose. */
     SwarmNetwork createNetwork(SwarmNetworkSpec network) throws IOException;
 
     /**
      * Removes a network.
      *
-     * @param isForced also one that has endpoints; services have to go first all the same
-     * @return the network as it was
+     * @param isForced whether to remove the network even if it has endpoints; its services must always be removed first
+     * @return the network's state before the removal
      */
     SwarmNetwork removeNetwork(String network, boolean isForced) throws IOException;
 
     // ------------------------------------------------------------------ services
 
-    /** All of them on a manager, and on a worker those of the networks that it takes part in. */
+    /** Returns all services on a manager, or the services in the networks that this node has joined on a worker. */
     List<SwarmService> services() throws IOException;
 
     /**
-     * Finds one of {@link #services}.
+     * Returns the service with the given name or ID from {@link #services}.
      *
-     * @param network null: the service's name says which
+     * @param network the service's network, or null to find the service by name only
      */
     SwarmService service(@Nullable String network, String service) throws IOException;
 
     /**
-     * Makes a service, which all nodes in its network offer.
+     * Creates a service that is available on all nodes in its network.
      *
-     * @param network null: the only one there is beside the one for published ports
-     * @param service its virtual IPs come from the network, unless it is asked for with some
+     * @param network the service's network, or null to use the only network other than the ingress network
+     * @param service the specification; virtual IPs are allocated from the network unless it specifies them
      */
     SwarmService createService(@Nullable String network, ServiceSpec service) throws IOException;
 
     /**
-     * Makes a service that hosts have ports for.
+     * Creates a service with published ports.
      *
-     * @param network null: the only one there is beside the one for published ports
-     * @param published those without a number get the first free ones from 30000 up
+     * @param network the service's network, or null to use the only network other than the ingress network
+     * @param published the ports to publish; a port without a number is assigned the first free one from 30000
      */
     default SwarmService createService(@Nullable String network, ServiceSpec service, List<PublishedPort> published)
             throws IOException {
-        throw new UnsupportedOperationException("this swarm publishes no ports");
+        throw new UnsupportedOperationException("this swarm does not support published ports");
     }
 
     /**
-     * Gives a service these ports of hosts in place of those that it has.
+     * Replaces the published ports of a service.
      *
-     * @param network null: the service's name says which
-     * @param published those without a number get the first free ones from 30000 up
+     * @param network the service's network, or null to find the service by name only
+     * @param published the ports to publish; a port without a number is assigned the first free one from 30000
      */
     default SwarmService publish(@Nullable String network, String service, List<PublishedPort> published)
             throws IOException {
-        throw new UnsupportedOperationException("this swarm publishes no ports");
+        throw new UnsupportedOperationException("this swarm does not support published ports");
     }
 
     /**
-     * Makes a service, and has the swarm run it.
+     * Creates a service whose tasks the swarm schedules and runs.
      *
-     * @param network null: the only one there is beside the one for published ports
-     * @param published those without a number get the first free ones from 30000 up
+     * @param network the service's network, or null to use the only network other than the ingress network
+     * @param published the ports to publish; a port without a number is assigned the first free one from 30000
      */
     default SwarmService createService(
             @Nullable String network,
@@ -128,85 +137,87 @@ public interface Swarm {
             TaskSpec tasks,
             Replicas replicas)
             throws IOException {
-        throw new UnsupportedOperationException("this swarm runs no tasks");
+        throw new UnsupportedOperationException("this swarm does not support tasks");
     }
 
     /**
-     * Has the tasks of a service run something else, or be more or fewer. If they run something else, new ones take the place of the old ones step by step.
+     * Changes the task specification or the scheduling settings of a service. A changed specification starts a rolling
+     * update.
      *
-     * @param network null: the service's name says which
+     * @param network the service's network, or null to find the service by name only
      */
     default SwarmService updateTasks(@Nullable String network, String service, TaskSpec tasks, Replicas replicas)
             throws IOException {
-        throw new UnsupportedOperationException("this swarm runs no tasks");
+        throw new UnsupportedOperationException("this swarm does not support tasks");
     }
 
     /**
-     * Has the tasks of a service run again what they ran before the last change.
+     * Rolls a service's tasks back to the specification that they had before the last update.
      *
-     * @param network null: the service's name says which
+     * @param network the service's network, or null to find the service by name only
      */
     default SwarmService rollBack(@Nullable String network, String service) throws IOException {
-        throw new UnsupportedOperationException("this swarm runs no tasks");
+        throw new UnsupportedOperationException("this swarm does not support tasks");
     }
 
     /**
-     * Lists the tasks of a service, by their names. On a manager.
+     * Returns the tasks of a service, sorted by name. Requires a manager.
      *
-     * @param network null: the service's name says which
+     * @param network the service's network, or null to find the service by name only
      */
     default List<SwarmTask> tasks(@Nullable String network, String service) throws IOException {
-        throw new UnsupportedOperationException("this swarm runs no tasks");
+        throw new UnsupportedOperationException("this swarm does not support tasks");
     }
 
     /**
-     * Asks the node of a task what the task has printed. On a manager.
+     * Fetches a task's output from the node that runs it. Requires a manager.
      *
-     * @param task its id
-     * @param position of an earlier {@link TaskOutput}; empty: the last lines
-     * @param lines how many, if there is no position
-     * @param mostBytes of the text
-     * @throws IOException if the node does not answer
+     * @param task the ID of the task
+     * @param position the position from an earlier {@link TaskOutput}, or an empty string to read the last lines
+     * @param lines the number of lines to read if the position is empty
+     * @param mostBytes the maximum size of the returned text, in bytes
+     * @throws IOException if the node does not respond
      */
     default TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
-        throw new UnsupportedOperationException("this swarm runs no tasks");
+        throw new UnsupportedOperationException("this swarm does not support tasks");
     }
 
     /**
      * Removes a service.
      *
-     * @param network null: the service's name says which
-     * @return the service as it was
+     * @param network the service's network, or null to find the service by name only
+     * @return the service's state before the removal
      */
     SwarmService removeService(@Nullable String network, String service) throws IOException;
 
     // ------------------------------------------------------------------ secrets
 
-    /** Lists the secrets, by their names. */
+    /** Returns the secrets, sorted by name. */
     default List<SwarmSecret> secrets() throws IOException {
         throw noSecrets();
     }
 
-    /** Finds a secret by its name or id. */
+    /** Returns the secret with the given name or ID. */
     default SwarmSecret secret(String secret) throws IOException {
         throw noSecrets();
     }
 
     /**
-     * Has managers keep a secret, encrypted, for the tasks that {@linkplain TaskSpec#secret name} it. It cannot be changed or read back.
+     * Creates a secret, which the managers store encrypted and deliver to the tasks that {@linkplain TaskSpec#secret
+     * reference} it. A secret cannot be changed or read back.
      *
-     * @param content 1 to {@value SwarmSecret#MOST_BYTES} bytes
+     * @param content the secret's value, 1 to {@value SwarmSecret#MOST_BYTES} bytes
      */
     default SwarmSecret createSecret(String name, byte[] content) throws IOException {
         throw noSecrets();
     }
 
-    /** Removes a secret that no service uses, and returns it as it was. */
+    /** Removes a secret that no service uses, and returns its metadata. */
     default SwarmSecret removeSecret(String secret) throws IOException {
         throw noSecrets();
     }
 
     private static UnsupportedOperationException noSecrets() {
-        return new UnsupportedOperationException("this swarm keeps no secrets");
+        return new UnsupportedOperationException("this swarm does not support secrets");
     }
 }

@@ -14,12 +14,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a swarm as a program wants it. Immutable; each method returns a changed copy. No record, so that it can grow.
+ * The configuration of an embedded swarm node. Immutable; each setter returns a modified copy. This is a class rather
+ * than a record so that settings can be added compatibly.
  *
- * <p>Of the {@link NodeConfig} everything counts but its gossip, which is the swarm's, and its pools: those are for {@link SwarmNode#init} alone.
+ * <p>All settings of the {@link NodeConfig} apply, with two exceptions: the gossip settings come from the swarm, and
+ * only {@link SwarmNode#init} uses the address pools.
  */
 public final class SwarmConfig {
-    /** Where managers listen, as Docker's do. */
+    /** The default port on which managers listen, the same as in Docker Swarm. */
     public static final int MANAGER_PORT = 2377;
 
     private final NodeConfig node;
@@ -30,7 +32,7 @@ public final class SwarmConfig {
     private final List<TaskRunner> runners;
     private final boolean publishesPorts;
 
-    /** The options that do not follow from the other settings. */
+    /** The node options that are not derived from the other settings. */
     private final NodeOptions tuning;
 
     private SwarmConfig(
@@ -53,19 +55,20 @@ public final class SwarmConfig {
     }
 
     /**
-     * Describes a node.
+     * Returns a configuration with default settings.
      *
-     * @param node with a data-path address
-     * @param directory for what the node keeps of its swarm, and for no other files. It is made if it is missing, for its owner alone: there are keys in it
+     * @param node the overlay node's configuration, which must have a data-path address
+     * @param directory a directory used only for the node's swarm state. If it is missing, it is created with access
+     *     for its owner only, because it holds keys
      */
     public static SwarmConfig of(NodeConfig node, Path directory) {
         if (node.dataPath() == null) {
-            throw new IllegalArgumentException(
-                    "node \"" + node.name() + "\" has no data-path address: give the one other nodes reach it by");
+            throw new IllegalArgumentException("node \"" + node.name()
+                    + "\" has no data-path address: set the address at which other nodes reach it");
         }
         if (node.gossip() != null) {
             throw new IllegalArgumentException("node \"" + node.name()
-                    + "\" has gossip settings: in a swarm they come from the managers, leave them out");
+                    + "\" has gossip settings: remove them, because the managers of a swarm provide them");
         }
         return new SwarmConfig(
                 node,
@@ -78,16 +81,16 @@ public final class SwarmConfig {
                 false);
     }
 
-    /** Has others reach this host at another address than the data path's: a router translates one to the other. */
+    /** Sets the address at which other nodes reach this host, if NAT makes it differ from the data-path address. */
     public SwarmConfig advertise(String address) {
-        var _ = NodeOptions.DEFAULT.advertise(address); // checked here, and not when the node starts
+        var _ = NodeOptions.DEFAULT.advertise(address); // validate early rather than when the node starts
         return new SwarmConfig(node, directory, address, listen, news, runners, tuning, publishesPorts);
     }
 
     /**
-     * Has the node listen here for other nodes while it is a manager.
+     * Sets the address on which the node listens for other nodes while it is a manager.
      *
-     * @param address {@code ADDRESS:PORT}, or an address alone. Default: {@code 0.0.0.0:2377}
+     * @param address {@code ADDRESS} or {@code ADDRESS:PORT}; the default is {@code 0.0.0.0:2377}
      */
     public SwarmConfig listen(String address) {
         return new SwarmConfig(
@@ -101,7 +104,7 @@ public final class SwarmConfig {
                 publishesPorts);
     }
 
-    /** Hands on what happens, a line each, for people. On any thread. */
+    /** Sets the log listener, which receives one human-readable line for each event and may be called on any thread. */
     public SwarmConfig news(Consumer<String> lines) {
         return new SwarmConfig(node, directory, advertise, listen, lines, runners, tuning, publishesPorts);
     }
@@ -155,7 +158,7 @@ public final class SwarmConfig {
         return directory;
     }
 
-    /** Where others reach this host. */
+    /** Returns the address at which other nodes reach this host. */
     String reachedAt() {
         return advertise == null ? Objects.requireNonNull(node.dataPath()).toString() : advertise;
     }
@@ -166,6 +169,6 @@ public final class SwarmConfig {
 
     @Override
     public String toString() {
-        return node + ", in " + directory + ", reached at " + reachedAt() + ", manages on " + listen;
+        return node + ", in " + directory + ", advertised as " + reachedAt() + ", manager listening on " + listen;
     }
 }

@@ -4,11 +4,13 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/** A node of a swarm, as it was when it was asked about. The library alone makes these; later versions may say more. */
+/**
+ * A snapshot of a swarm node's state. Only the library implements this interface, and later versions may add methods.
+ */
 public interface SwarmMember {
     String id();
 
-    /** No other node of the swarm has it. */
+    /** Returns the node's name, which is unique in the swarm. */
     String name();
 
     SwarmRole role();
@@ -17,21 +19,21 @@ public interface SwarmMember {
 
     Map<String, String> labels();
 
-    /** Whether it is the node that was asked. */
+    /** Returns whether this is the node that answered the query. */
     boolean isSelf();
 
-    /** Whether the other nodes hear of it. */
+    /** Returns whether the other nodes consider this node alive. */
     boolean isUp();
 
-    /** Whether it is the manager that leads. */
+    /** Returns whether this node is the Raft leader. */
     boolean isLeader();
 
-    /** Whether it is a manager that the others hear. */
+    /** Returns whether this node is a manager that the other managers can reach. */
     boolean isReachable();
 
-    /** Where a manager is reached, as {@code HOST:PORT}; empty for workers. */
+    /** Returns a manager's address as {@code HOST:PORT}, or empty for a worker. */
     Optional<String> address();
 
-    /** When it joined. */
+    /** Returns the time at which the node joined the swarm. */
     Instant since();
 }

@@ -5,11 +5,14 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Map;
 
-/** A network of a swarm, as it was when it was asked about. The library alone makes these; later versions may say more. */
+/**
+ * A snapshot of a swarm network's state. Only the library implements this interface, and later versions may add
+ * methods.
+ */
 public interface SwarmNetwork {
     String id();
 
-    /** No other network of the swarm has it, in whatever case. */
+    /** Returns the network's name, which is unique in the swarm, ignoring case. */
     String name();
 
     int vni();
@@ -20,23 +23,23 @@ public interface SwarmNetwork {
 
     boolean isInternal();
 
-    /** Whether people may attach endpoints. */
+    /** Returns whether endpoints other than tasks may be attached. */
     boolean isAttachable();
 
-    /** Whether it carries the traffic of published ports. */
+    /** Returns whether this is the ingress network, which carries the traffic of published ports. */
     boolean isIngress();
 
-    /** The MTU of the underlay that it was made for, in bytes; 0: each node takes its own. */
+    /** Returns the underlay MTU that the network is sized for, in bytes, or 0 if each node uses its own. */
     int underlayMtu();
 
     Map<String, String> labels();
 
-    /** The endpoints that have addresses in it, of all nodes. */
+    /** Returns the endpoints on all nodes that have addresses in this network. */
     List<Attached> attached();
 
-    /** An endpoint that has addresses. */
+    /** An endpoint and the addresses allocated to it. */
     interface Attached {
-        /** The name of its node. */
+        /** Returns the name of the endpoint's node. */
         String node();
 
         String endpoint();

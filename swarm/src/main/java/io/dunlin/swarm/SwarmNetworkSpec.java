@@ -10,7 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A network that a swarm is asked for. What is left open managers choose. Immutable; each method returns a changed copy. No record, so that it can grow.
+ * The specification of a new swarm network. The managers choose any setting that is not specified. Immutable; each
+ * setter returns a modified copy. This is a class rather than a record so that settings can be added compatibly.
  */
 public final class SwarmNetworkSpec {
     private final NetworkSpec network;
@@ -35,21 +36,24 @@ public final class SwarmNetworkSpec {
         this.labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    /** A network that anybody's endpoints may be in. */
+    /** Returns the specification of an attachable network with the given name. */
     public static SwarmNetworkSpec named(String name) {
         return of(NetworkSpec.named(name));
     }
 
-    /** The same with a VNI, subnets and whatever else a {@link NetworkSpec} says, except for its MTU: see {@link #underlayMtu}. */
+    /**
+     * Returns the specification of an attachable network with the VNI, subnets and other settings of a
+     * {@link NetworkSpec}. That must not set an MTU: use {@link #underlayMtu} instead.
+     */
     public static SwarmNetworkSpec of(NetworkSpec network) {
         if (network.mtu() != 0) {
             throw new IllegalArgumentException("network \"" + network.name()
-                    + "\": a swarm's network has the underlay's MTU, and not one of its own");
+                    + "\": cannot set the MTU of a swarm network: set the underlay MTU instead");
         }
         return new SwarmNetworkSpec(network, List.of(), true, false, 0, new TreeMap<>());
     }
 
-    /** Nothing of it leaves in the clear. */
+    /** Encrypts all of the network's traffic between nodes. */
     public SwarmNetworkSpec encrypted() {
         return with(network.encrypted());
     }
@@ -63,29 +67,32 @@ public final class SwarmNetworkSpec {
         return new SwarmNetworkSpec(other, ranges, isAttachable, isIngress, underlayMtu, labels);
     }
 
-    /** Has endpoints get addresses from this part of a subnet, unless they ask for others. */
+    /**
+     * Restricts automatic address allocation to this range of a subnet. Endpoints can still request addresses outside
+     * it.
+     */
     public SwarmNetworkSpec range(String cidr) {
         var all = new ArrayList<>(ranges);
         all.add(Cidr.parse(cidr));
         return new SwarmNetworkSpec(network, all, isAttachable, isIngress, underlayMtu, labels);
     }
 
-    /** Leaves it to the swarm's own tasks: nobody attaches endpoints. */
+    /** Restricts the network to the swarm's tasks, so that no other endpoints can be attached. */
     public SwarmNetworkSpec notAttachable() {
         return new SwarmNetworkSpec(network, ranges, false, isIngress, underlayMtu, labels);
     }
 
-    /** Has it carry the traffic of published ports. A swarm has one such network. */
+    /** Makes this the ingress network, which carries the traffic of published ports. A swarm has only one. */
     public SwarmNetworkSpec ingress() {
         return new SwarmNetworkSpec(network, ranges, false, true, underlayMtu, labels);
     }
 
-    /** Sizes packets for an underlay of this MTU on all nodes, and not for each node's own. */
+    /** Sizes packets for this underlay MTU on all nodes, instead of for each node's own underlay MTU. */
     public SwarmNetworkSpec underlayMtu(int bytes) {
         return new SwarmNetworkSpec(network, ranges, isAttachable, isIngress, bytes, labels);
     }
 
-    /** Adds a label, for people and scripts. */
+    /** Adds a label, which is metadata for users and scripts. */
     public SwarmNetworkSpec label(String key, String value) {
         var all = new TreeMap<>(labels);
         all.put(key, value);

@@ -18,8 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a swarm, to embed:
- *
+ * A swarm node that is embedded in an application:
  * <pre>{@code
  * var config = SwarmConfig.of(NodeConfig.named("host1").dataPath("192.168.99.101"), Path.of("/var/lib/myprogram/swarm"));
  * Optional<SwarmNode> before = SwarmNode.resume(config);
@@ -29,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Any thread. {@link MemorySwarm} has the same for tests, without sockets.
+ * <p>Thread-safe. For tests, {@link MemorySwarm} creates nodes that need no sockets.
  */
 public final class SwarmNode implements AutoCloseable {
     private final EmbeddedNode node;
 
-    /** Null in a {@link MemorySwarm}. */
+    /** The node's swarm membership, or null in a {@link MemorySwarm}. */
     private final @Nullable SwarmMembership membership;
 
     SwarmNode(EmbeddedNode node, @Nullable SwarmMembership membership) {
@@ -42,12 +41,13 @@ public final class SwarmNode implements AutoCloseable {
         this.membership = membership;
     }
 
-    // ------------------------------------------------------------------ how it begins
+    // ------------------------------------------------------------------ startup
 
     /**
-     * Begins a swarm with this node as its manager. Networks get their subnets from the pools of the node's configuration, and all nodes have its data-path port.
+     * Initializes a new swarm with this node as its manager. The swarm takes its address pools and its data-path port
+     * from this node's configuration.
      *
-     * @throws IOException if the node's directory has a swarm already, or the node cannot listen
+     * @throws IOException if the state directory already belongs to a swarm, or the node cannot bind its ports
      */
     public static SwarmNode init(SwarmConfig config) throws IOException {
         requireNone(config);
@@ -61,12 +61,14 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Joins a swarm.
+     * Joins an existing swarm.
      *
-     * @param token which says as what: {@link #joinToken}, or {@code overlay-node swarm join-token} on a manager
-     * @param managers {@code ADDRESS[:PORT]}, of which one has to answer
-     * @throws IllegalArgumentException if that is no token
-     * @throws IOException if the token does not hold, nobody answers, or who answers is not of the token's swarm
+     * @param token the join token, which determines the node's role; get it from {@link #joinToken} or
+     *     {@code overlay-node swarm join-token} on a manager
+     * @param managers manager addresses as {@code ADDRESS[:PORT]}, of which at least one must respond
+     * @throws IllegalArgumentException if the token is malformed
+     * @throws IOException if the token is rejected, no manager responds, or the responding manager belongs to another
+     *     swarm
      */
     public static SwarmNode join(SwarmConfig config, String token, String... managers) throws IOException {
         requireNone(config);
@@ -81,21 +83,26 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Resumes in a swarm whose managers have new addresses. The node keeps its identity, role, labels and addresses.
+     * Resumes membership in a swarm whose managers have new addresses. The node keeps its identity, role, labels and
+     * addresses.
      *
-     * @param managers {@code ADDRESS[:PORT]}, of which one has to answer. It may be this node's own, if it is a manager
-     * @throws IOException if the directory is of no swarm, no manager of that swarm answers, or the managers do not know
-     *     this node
+     * @param managers manager addresses as {@code ADDRESS[:PORT]}, of which at least one must respond. A manager may
+     *     pass its own address
+     * @throws IOException if the state directory holds no swarm state, no manager of that swarm responds, or the
+     *     managers do not know this node
      */
     public static SwarmNode rejoin(SwarmConfig config, String... managers) throws IOException {
         if (!isThere(config)) {
-            throw new IOException(config.directory() + " is of no swarm: join one with a token");
+            throw new IOException(config.directory() + " holds no swarm state: join a swarm with a token");
         }
         List<InetSocketAddress> at = addresses(managers);
         return start(config, SwarmMembership.resume(config.membership()), membership -> membership.findManagers(at));
     }
 
-    /** Goes on in the swarm that the node's directory is of. No manager is needed for what the node had. Empty: there is none yet. */
+    /**
+     * Resumes the swarm membership that is stored in the state directory, or returns empty if there is none. The node
+     * recovers its previous state even if no manager is reachable.
+     */
     public static Optional<SwarmNode> resume(SwarmConfig config) throws IOException {
         return isThere(config)
                 ? Optional.of(start(config, SwarmMembership.resume(config.membership())))
@@ -103,15 +110,16 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Goes on as the only manager of the swarm: the others are lost for good, and workers if they come back.
+     * Forces a new cluster with this node as its only manager, after the other managers have been lost permanently. If
+     * they return, they become workers.
      *
-     * @throws IOException if this node was none of its managers
+     * @throws IOException if this node was not a manager
      */
     public static SwarmNode resumeAlone(SwarmConfig config) throws IOException {
         return start(config, SwarmMembership.forceNewCluster(config.membership()));
     }
 
-    /** Begins again with a swarm of which a {@linkplain #backup backup} is left, on any host. */
+    /** Restores a swarm from a {@linkplain #backup backup}. This works on any host. */
     public static SwarmNode restore(SwarmConfig config, Path backup) throws IOException {
         requireNone(config);
         return start(config, SwarmMembership.restore(config.membership(), SwarmBackup.read(backup)));
@@ -123,8 +131,8 @@ public final class SwarmNode implements AutoCloseable {
 
     private static void requireNone(SwarmConfig config) throws IOException {
         if (isThere(config)) {
-            throw new IOException(
-                    config.directory() + " is of a node that is part of a swarm: resume it, or have it leave");
+            throw new IOException(config.directory()
+                    + " belongs to a node that is already part of a swarm: resume that node, or leave the swarm first");
         }
     }
 
@@ -162,20 +170,21 @@ public final class SwarmNode implements AutoCloseable {
         }
     }
 
-    // ------------------------------------------------------------------ what it has
+    // ------------------------------------------------------------------ operations
 
-    /** What managers decide, and how to change it. */
+    /** Returns the interface for querying and managing the swarm. */
     public Swarm swarm() {
         return node.swarm();
     }
 
-    /** The node itself: its peers, counters, traces and the networks that it takes part in. */
+    /** Returns the underlying overlay node, with its peers, counters, traces and joined networks. */
     public OverlayNode overlay() {
         return node.node();
     }
 
     /**
-     * Takes part in a network of the swarm, and offers its services, until the network is closed. The same network where the node takes part already.
+     * Joins a swarm network and makes its services available until the network is closed. Returns the existing instance
+     * if the node has already joined it.
      *
      * @throws IllegalStateException if the swarm has no such network
      */
@@ -186,55 +195,66 @@ public final class SwarmNode implements AutoCloseable {
     private SwarmMembership requireMembership() {
         return Optional.ofNullable(membership)
                 .orElseThrow(() -> new IllegalStateException(
-                        "this swarm is in memory alone: it has no tokens, and no files to leave or to back up"));
+                        "an in-memory swarm does not support tokens, certificates, backups or leaving"));
     }
 
-    /** What nodes join with, on a manager. Whoever has it can let nodes in: it is for no log. */
+    /**
+     * Returns the join token for a role. Requires a manager. Anyone who has the token can add nodes, so do not log it.
+     */
     public String joinToken(SwarmRole role) throws IOException {
         return requireMembership().credentials().joinToken(role);
     }
 
-    /** Makes the token of this role worthless, and another one. Nodes that joined stay. */
+    /**
+     * Invalidates the join token for a role and returns its replacement. Nodes that have already joined are not
+     * affected.
+     */
     public String rotateJoinToken(SwarmRole role) throws IOException {
         return requireMembership().credentials().rotateJoinToken(role);
     }
 
-    /** The swarm's root certificates, as PEM: one, and two while nodes get certificates of the next. On a manager. */
+    /** Returns the swarm's root CA certificates in PEM format: one, or two during a CA rotation. Requires a manager. */
     public List<String> rootCertificates() throws IOException {
         return requireMembership().credentials().rootCertificates();
     }
 
     /**
-     * Begins to replace the root, on a manager. All nodes get certificates of the next one by themselves, and those that are off when they come back. After the last one the
-     * root before is trusted no more, and tokens of its time are worthless.
+     * Starts a rotation of the root CA. Requires a manager. Every node automatically obtains a certificate from the new
+     * CA; offline nodes do so when they return. After the last node has one, the old CA and its join tokens become
+     * invalid.
      */
     public void replaceRoot() throws IOException {
         requireMembership().credentials().rotateRoot();
     }
 
-    /** The names of nodes that a replacement of the root still waits for. On a manager. */
+    /** Returns the names of the nodes that a CA rotation is still waiting for. Requires a manager. */
     public List<String> uncertified() throws IOException {
         return requireMembership().credentials().uncertified();
     }
 
-    /** Says for how long the certificates hold that nodes get from now on, an hour to ten years, on a manager. Without it 90 days. */
+    /**
+     * Sets the validity period of newly issued node certificates, from one hour to ten years. The default is 90 days.
+     * Requires a manager.
+     */
     public void certificateLife(Duration life) throws IOException {
         requireMembership().credentials().certificateLifetime(life);
     }
 
     /**
-     * Keeps all that the swarm is in a new file, while it goes on, on a manager. Whoever has the file can let nodes in: its owner alone may read it.
+     * Writes a backup of the running swarm's entire state to a new file. Requires a manager. Only the file's owner can
+     * read it, because anyone who has it can add nodes.
      *
-     * @throws java.nio.file.FileAlreadyExistsException if there is such a file
+     * @throws java.nio.file.FileAlreadyExistsException if the file exists
      */
     public void backup(Path file) throws IOException {
         requireMembership().backup().write(file);
     }
 
     /**
-     * Leaves the swarm, and closes the node. Its addresses are free.
+     * Leaves the swarm, releases the node's addresses and closes the node.
      *
-     * @param isForced also if no manager hears of it, or if it is a manager. The last manager takes the swarm with it
+     * @param isForced whether to leave even if this node is a manager or no manager can be notified. If the last
+     *     manager leaves, the swarm is lost
      */
     public void leave(boolean isForced) throws IOException {
         SwarmMembership left = requireMembership();
@@ -244,7 +264,7 @@ public final class SwarmNode implements AutoCloseable {
         left.deleteKeyRing();
     }
 
-    /** Ends the node. Its swarm keeps its place, its networks and its addresses. Idempotent. */
+    /** Stops the node. It remains a member of the swarm, and keeps its networks and addresses. Idempotent. */
     @Override
     public void close() throws IOException {
         node.close();

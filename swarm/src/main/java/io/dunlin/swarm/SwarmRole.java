@@ -1,10 +1,13 @@
 package io.dunlin.swarm;
 
-/** What a node is in its swarm. */
+/** The role of a node in its swarm. */
 public enum SwarmRole {
-    /** Takes part in networks. */
+    /** A node that joins networks and runs tasks, but does not manage the swarm. */
     WORKER,
 
-    /** Decides with the other managers as well. Three or five are for real: more than half of them have to be there. */
+    /**
+     * A node that also maintains the cluster state through Raft. Use three or five in production: a majority must be
+     * available.
+     */
     MANAGER
 }

@@ -2,9 +2,12 @@ package io.dunlin.swarm;
 
 import java.time.Instant;
 
-/** A secret of a swarm, without its content: only tasks get that. The library alone makes these; later versions may say more. */
+/**
+ * The metadata of a secret. Only tasks can read its content. Only the library implements this interface, and later
+ * versions may add methods.
+ */
 public interface SwarmSecret {
-    /** The size of the largest secret, in bytes. */
+    /** The maximum size of a secret, in bytes. */
     int MOST_BYTES = 32 << 10;
 
     String id();

@@ -6,52 +6,66 @@ import io.dunlin.node.ServiceStatus.BackendStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** A service of a swarm, as it was when it was asked about. The library alone makes these; later versions may say more. */
+/**
+ * A snapshot of a swarm service's state. Only the library implements this interface, and later versions may add
+ * methods.
+ */
 public interface SwarmService {
     String id();
 
-    /** The name of its network. */
+    /** Returns the name of the service's network. */
     String network();
 
-    /** How it was asked for, with the virtual IPs that it got. */
+    /** Returns the service's specification, including its allocated virtual IPs. */
     ServiceSpec spec();
 
-    /** The ports of hosts that lead to it, with the numbers that managers chose. */
+    /** Returns the published ports, including the port numbers that the managers assigned. */
     default List<PublishedPort> published() {
         return List.of();
     }
 
-    /** What its tasks run; empty: the swarm runs none for it, and its backends are attached by others. */
+    /**
+     * Returns the task specification, or empty if the swarm runs no tasks for this service and its backends are
+     * attached externally.
+     */
     default Optional<TaskSpec> tasks() {
         return Optional.empty();
     }
 
-    /** How many tasks it wants, and where. Without {@link #tasks} it has no meaning. */
+    /** Returns the desired replica count and placement. Meaningful only if {@link #tasks} is present. */
     default Replicas replicas() {
         return Replicas.of(0);
     }
 
-    /** How many of its tasks run. */
+    /** Returns the number of running tasks. */
     default int running() {
         return 0;
     }
 
-    /** Says why it does not get all the tasks that it wants; empty: it does, or managers alone know. */
+    /**
+     * Returns why some tasks cannot be scheduled, or an empty string if all can. Only managers have this information.
+     */
     default String waitsFor() {
         return "";
     }
 
     /**
-     * Says why its stored settings cannot be read; empty if they can. Such a service can be listed and removed, but not updated or scheduled, and the
-     * other methods return neutral values for the unreadable parts.
+     * Returns why the service's stored settings cannot be read, or an empty string if they can. An unreadable service
+     * can be listed and removed, but not updated or scheduled, and the other methods return neutral values for the
+     * unreadable parts.
      */
     default String error() {
         return "";
     }
 
-    /** The nodes that offer it, as far as the one that was asked hears of them: it has to take part in the network. */
+    /**
+     * Returns the nodes that announce this service, as seen by the queried node. That node must have joined the
+     * service's network.
+     */
     List<String> nodes();
 
-    /** The endpoints behind it, as far as the node that was asked hears of them: it has to take part in the network. */
+    /**
+     * Returns the service's backends, as seen by the queried node. That node must have joined the service's network.
+     */
     List<BackendStatus> backends();
 }

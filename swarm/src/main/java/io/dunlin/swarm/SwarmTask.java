@@ -2,40 +2,46 @@ package io.dunlin.swarm;
 
 import java.time.Instant;
 
-/** A task of a service, as managers knew it when they were asked. The library alone makes these; later versions may say more. */
+/**
+ * A snapshot of a task's state, as known to the managers. Only the library implements this interface, and later
+ * versions may add methods.
+ */
 public interface SwarmTask {
-    /** What has become of a task. */
+    /** The life-cycle state of a task. */
     enum State {
-        /** Its node has not heard of it yet, or has not said anything. */
+        /** The task is assigned to a node, which has not reported its status yet. */
         ASSIGNED,
-        /** It is being started, or does not listen on its ports yet. */
+        /** The task is starting, or is not listening on its ports yet. */
         STARTING,
         RUNNING,
-        /** It is started again after a while. */
+        /** The task has failed, and will be restarted after a delay. */
         FAILED,
-        /** It has ended, and is not to be started again. */
+        /** The task has exited and will not be restarted. */
         COMPLETE,
-        /** It is told to end. */
+        /** The task has been asked to stop. */
         ENDING
     }
 
     String id();
 
-    /** Returns its name: that of the service and its number, such as {@code web.1}; of a service that runs on every node, {@code web.NODE}. */
+    /**
+     * Returns the task's name: the service name and slot, such as {@code web.1}, or {@code web.NODE} for a global
+     * service.
+     */
     String name();
 
     String service();
 
-    /** Returns the name of its node. */
+    /** Returns the name of the task's node. */
     String node();
 
     TaskSpec spec();
 
     State state();
 
-    /** Returns when it came into this state. */
+    /** Returns the time at which the task entered its current state. */
     Instant since();
 
-    /** Says why it does not run; empty: there is nothing to say. */
+    /** Returns why the task is not running, or an empty string if there is no reason to report. */
     String why();
 }

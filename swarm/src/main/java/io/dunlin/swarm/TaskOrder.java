@@ -3,30 +3,31 @@ package io.dunlin.swarm;
 import io.dunlin.node.OverlayNetwork;
 import java.io.IOException;
 
-/** A task that a node is to run. The library makes these; later versions may say more. */
+/** A task that is assigned to this node. The library implements this interface, and later versions may add methods. */
 public interface TaskOrder {
-    /** Returns the id of this task alone. A task that is started again keeps it. */
+    /** Returns the task's unique ID, which does not change when the task is restarted. */
     String id();
 
-    /** Returns its name for people, which is also a legal name for its endpoint: {@code web.1.k3a9x2}. */
+    /** Returns the task's human-readable name, such as {@code web.1.k3a9x2}. It is also a valid endpoint name. */
     String name();
 
     String service();
 
-    /** Returns its number in the service, from 1; 0: the service runs on every node. */
+    /** Returns the task's slot number, starting at 1, or 0 for a global service. */
     int slot();
 
     TaskSpec spec();
 
-    /** Returns the network that it is to be attached to. */
+    /** Returns the network to attach the task to. */
     OverlayNetwork network();
 
     /**
-     * Returns the content of one of the task's {@linkplain TaskSpec#secrets() secrets}. The node asks a manager once, and keeps the answer in memory for as long as it has the task.
+     * Returns the content of one of the task's {@linkplain TaskSpec#secrets() secrets}. The node fetches it from a
+     * manager once, and caches it in memory while the task is assigned to it.
      *
-     * @throws IOException if no manager is reached, or the task does not get a secret of this name
+     * @throws IOException if no manager is reachable, or the task has no access to a secret of this name
      */
     default byte[] secret(String name) throws IOException {
-        throw new IOException("task " + name() + " gets no secret " + name);
+        throw new IOException("task " + name() + " has no access to secret " + name);
     }
 }

@@ -1,10 +1,10 @@
 package io.dunlin.swarm;
 
 /**
- * What a task has printed.
+ * A portion of a task's output.
  *
- * @param text whole lines, and perhaps the beginning of one
- * @param position behind the text: what follows can be asked for with it
+ * @param text complete lines, possibly followed by a partial line
+ * @param position the position after the text, from which a later request can continue
  */
 public record TaskOutput(String text, String position) {
     public static final TaskOutput NOTHING = new TaskOutput("", "");

@@ -5,43 +5,48 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Runs tasks of one kind on a node's host. Programs that embed a node can have their own: {@link SwarmConfig#runs}. Any thread.
+ * Runs tasks of one kind on a node's host. An application can register its own runner with {@link SwarmConfig#runs}.
+ * Implementations must be thread-safe.
  */
 public interface TaskRunner {
-    /** Returns the kind of {@link TaskSpec}s that it takes. */
+    /** Returns the kind of {@link TaskSpec} that this runner accepts. */
     String kind();
 
-    /** Says why it cannot start tasks yet; empty: it can. The node asks every few seconds, and gets no new tasks of this kind before the answer was empty once. */
+    /**
+     * Returns why the runner cannot start tasks yet, or empty if it is ready. The node polls this method every few
+     * seconds, and is assigned no new tasks of this kind until the runner has been ready once.
+     */
     default Optional<String> waitsFor() {
         return Optional.empty();
     }
 
     /**
-     * Starts a task, and attaches it to its network. One that this runner started in an earlier life of the node, and that still runs, it finds again.
+     * Starts a task and attaches it to its network. If the task is still running from before a restart of the node, the
+     * runner adopts it instead.
      *
-     * @throws IOException if it cannot be started. It is tried again later
-     * @throws InterruptedException if the task is not wanted any more
+     * @throws IOException if the task cannot be started; the node retries later
+     * @throws InterruptedException if the task has been cancelled
      */
     RunningTask start(TaskOrder task) throws IOException, InterruptedException;
 
     /**
-     * Ends what earlier lives of the node have left behind. It is called before the first task is started.
+     * Removes tasks left over from earlier runs of the node. Called before the first task is started.
      *
-     * @param wanted ids of tasks that are to go on
+     * @param wanted the IDs of the tasks that must keep running
      */
     default void sweep(Set<String> wanted) throws IOException {}
 
     /**
-     * Returns what a task has printed.
+     * Returns a task's output.
      *
-     * @param position of an earlier {@link TaskOutput}; empty: the last lines
-     * @param lines how many, if there is no position
-     * @param mostBytes of the text
+     * @param position the position from an earlier {@link TaskOutput}, or an empty string to read the last lines
+     * @param lines the number of lines to read if the position is empty
+     * @param mostBytes the maximum size of the returned text, in bytes
      */
     default TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
         return TaskOutput.NOTHING;
     }
 
-    /** Removes what was kept of a task that has ended and is not wanted any more, such as its output. */
+    /** Deletes the remaining data, such as the output, of a task that has stopped and has been unassigned. */
     default void forget(String task) throws IOException {}
 }

@@ -7,13 +7,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A secret of the swarm as a file of a task.
+ * A reference to a swarm secret, which a task sees as a file.
  *
- * @param source the secret's name
- * @param target the file's name in {@value #DIRECTORY}, or for an image an absolute path
- * @param uid the file's owner
- * @param gid the file's group
- * @param mode the file's permissions, as of chmod(2)
+ * @param source the name of the secret
+ * @param target the file name in {@value #DIRECTORY}; a container may also use an absolute path
+ * @param uid the user ID of the file's owner
+ * @param gid the ID of the file's group
+ * @param mode the file's permission bits, as in chmod(2)
  */
 public record TaskSecret(String source, String target, int uid, int gid, int mode) {
     /** The directory in which tasks find their secrets. */
@@ -31,31 +31,32 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
     public TaskSecret {
         if (!NAME.matcher(source).matches()) {
             throw new IllegalArgumentException(
-                    "secret \"" + source
-                            + "\": a name has up to 64 letters, digits, dots, underscores and hyphens, and begins with a letter or digit");
+                    "invalid secret name \"" + source
+                            + "\": expected up to 64 letters, digits, dots, underscores and hyphens, starting with a letter or digit");
         }
         if (target.length() > LONGEST_TARGET || !TARGET.matcher(target).matches()) {
             throw new IllegalArgumentException(
                     "secret " + source + ", target \"" + target
-                            + "\": allowed is a file's name or an absolute path, of letters, digits, dots, underscores and hyphens");
+                            + "\": expected a file name or an absolute path consisting of letters, digits, dots, underscores and hyphens");
         }
         if (uid < 0 || gid < 0 || (mode & ~ALL_PERMISSIONS) != 0) {
             throw new IllegalArgumentException(
-                    "secret %s, uid %d, gid %d, mode %04o: allowed are numbers from 0, and modes up to 0777"
+                    "secret %s, uid %d, gid %d, mode %04o: IDs must not be negative, and the mode must be at most 0777"
                             .formatted(source, uid, gid, mode));
         }
         target = target.replaceFirst("^" + DIRECTORY + "/(?=[^/]+$)", "");
     }
 
-    /** Describes a file that has the secret's name, and that all users in the task may read. */
+    /** Returns a reference whose file is named after the secret and is readable by all users in the task. */
     public static TaskSecret named(String source) {
         return new TaskSecret(source, source, 0, 0, READ_BY_ALL);
     }
 
     /**
-     * Reads a name, or {@code source=NAME,target=FILE,uid=0,gid=0,mode=0400}, where all but the source may be left out.
+     * Parses a secret name, or {@code source=NAME,target=FILE,uid=0,gid=0,mode=0400}, in which only the source is
+     * required.
      *
-     * @throws IllegalArgumentException naming what is allowed
+     * @throws IllegalArgumentException if the text is invalid
      */
     public static TaskSecret parse(String text) {
         if (!text.contains("=")) {
@@ -88,7 +89,7 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
     private static IllegalArgumentException unreadable(String text, @Nullable Exception cause) {
         return new IllegalArgumentException(
                 "secret \"" + text
-                        + "\": allowed are NAME and source=NAME[,target=FILE][,uid=NUMBER][,gid=NUMBER][,mode=0400]",
+                        + "\": expected NAME or source=NAME[,target=FILE][,uid=NUMBER][,gid=NUMBER][,mode=0400]",
                 cause);
     }
 
@@ -97,7 +98,7 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
         return target.startsWith("/") ? target : DIRECTORY + "/" + target;
     }
 
-    /** Returns the form that {@link #parse} reads. */
+    /** Returns this reference in the format that {@link #parse} accepts. */
     @Override
     public String toString() {
         return "source=" + source + ",target=" + target + ",uid=" + uid + ",gid=" + gid + ",mode=0"

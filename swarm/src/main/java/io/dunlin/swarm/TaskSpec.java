@@ -13,20 +13,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each task of a service runs: a program of the hosts, an image, or whatever a {@link TaskRunner} of your own makes of it.
- *
+ * Specifies what each task of a service runs: a host program, a container image, or a workload for a custom
+ * {@link TaskRunner}.
  * <pre>{@code
  * TaskSpec.program("/usr/bin/api", "--port", "8080").environment("LEVEL", "info").memory(256 << 20)
  * TaskSpec.image("nginx:1.27").mount("/srv/www:/usr/share/nginx/html:ro")
  * }</pre>
  *
- * <p>Immutable; each method returns a changed copy. No record, so that it can grow.
+ * <p>Immutable; each setter returns a modified copy. This is a class rather than a record so that settings can be added
+ * compatibly.
  */
 public final class TaskSpec {
-    /** The kind of tasks that are programs of the hosts. */
+    /** The kind of task that runs a program installed on the host. */
     public static final String PROGRAM = "program";
 
-    /** The kind of tasks that are containers. */
+    /** The kind of task that runs a container image. */
     public static final String IMAGE = "image";
 
     private static final String KIND = "kind";
@@ -46,19 +47,19 @@ public final class TaskSpec {
             List.of("HUP", "INT", "QUIT", "ABRT", "KILL", "USR1", "USR2", "ALRM", "TERM", "CONT", "WINCH");
     private static final Duration USUAL_GRACE = Duration.ofSeconds(10);
 
-    /** Longer than anybody waits, and short enough to count in nanoseconds. */
+    /** The maximum stop grace period: long enough for any use, and short enough not to overflow in nanoseconds. */
     private static final Duration MAX_GRACE = Duration.ofDays(365);
 
-    /** By names, as they travel. */
+    /** The settings by name, in their serialized form. */
     private final SortedMap<String, List<String>> values;
 
-    /** When a task that ended by itself is started again. */
+    /** The condition under which a task that has exited is restarted. */
     public enum Restart {
-        /** Always, sooner or later: the pause grows while it keeps failing. */
+        /** Always restarts the task, with exponential backoff while it keeps failing. */
         ANY("any"),
-        /** Unless it ended well, with exit code 0. */
+        /** Restarts the task unless its exit code is 0. */
         ON_FAILURE("on-failure"),
-        /** Never. */
+        /** Never restarts the task. */
         NONE("none");
 
         private final String text;
@@ -67,22 +68,22 @@ public final class TaskSpec {
             this.text = text;
         }
 
-        /** As people write it: {@code on-failure}. */
+        /** Returns the name used on the command line, such as {@code on-failure}. */
         public String text() {
             return text;
         }
 
         /**
-         * Reads what {@link #text} gives.
+         * Parses a name that {@link #text} returns.
          *
-         * @throws IllegalArgumentException naming what is allowed
+         * @throws IllegalArgumentException if the name is unknown
          */
         public static Restart parse(String text) {
             return Arrays.stream(values())
                     .filter(each -> each.text.equalsIgnoreCase(text))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "restart condition \"" + text + "\": allowed are any, on-failure and none"));
+                            "unknown restart condition \"" + text + "\": expected any, on-failure or none"));
         }
     }
 
@@ -90,12 +91,17 @@ public final class TaskSpec {
         this.values = Collections.unmodifiableSortedMap(values);
     }
 
-    /** A program that is on the hosts, with its arguments. Each task has a network namespace of its own. */
+    /**
+     * Returns a specification that runs a host program with the given arguments. Each task has its own network
+     * namespace.
+     */
     public static TaskSpec program(String... command) {
         return of(PROGRAM, command);
     }
 
-    /** An image, and what it is to run instead of its own command, if anything. */
+    /**
+     * Returns a specification that runs a container image. A non-empty command overrides the image's default command.
+     */
     public static TaskSpec image(String image, String... command) {
         var all = new ArrayList<>(List.of(image));
         all.addAll(List.of(command));
@@ -103,17 +109,17 @@ public final class TaskSpec {
     }
 
     /**
-     * Something for a {@link TaskRunner} of yours.
+     * Returns a specification for a custom {@link TaskRunner}.
      *
-     * @param kind as of {@link TaskRunner#kind}
-     * @param command of which the runner knows what it means: at least a name
+     * @param kind the runner's {@link TaskRunner#kind}
+     * @param command the command, which the runner interprets; it must have at least one element
      */
     public static TaskSpec of(String kind, String... command) {
         if (kind.isBlank() || command.length == 0 || command[0].isBlank()) {
             throw new IllegalArgumentException(
                     kind.isBlank()
-                            ? "the kind of task is empty"
-                            : "the " + kind + " is empty: give the one that the tasks are to run");
+                            ? "the task kind must not be empty"
+                            : "the " + kind + " is empty: specify what the tasks should run");
         }
         var values = new TreeMap<String, List<String>>();
         values.put(KIND, List.of(kind));
@@ -145,17 +151,20 @@ public final class TaskSpec {
         return all(name).stream().findFirst();
     }
 
-    /** Runs something else of the same kind, with everything else as it was. */
+    /** Replaces the command, and keeps the kind and all other settings. */
     public TaskSpec command(List<String> other) {
         return with(COMMAND, other);
     }
 
-    /** Runs the same, and counts as another one all the same: tasks are replaced, and images fetched again. */
+    /**
+     * Forces an update: returns an equivalent specification that counts as changed, so that tasks are replaced and
+     * images are pulled again.
+     */
     public TaskSpec again() {
         return with(ROUND, Integer.toString(round() + 1));
     }
 
-    /** Adds a variable. */
+    /** Sets an environment variable. */
     public TaskSpec environment(String name, String value) {
         if (name.isEmpty() || name.contains("=")) {
             // What follows an equals sign is probably the value, which may be a password.
@@ -167,7 +176,7 @@ public final class TaskSpec {
         return with(ENVIRONMENT, all);
     }
 
-    /** Leaves out a variable. */
+    /** Removes an environment variable. */
     public TaskSpec noEnvironment(String name) {
         return with(ENVIRONMENT, withoutVariable(name));
     }
@@ -178,36 +187,39 @@ public final class TaskSpec {
                 .toList();
     }
 
-    /** Runs it in this directory. */
+    /** Sets the working directory. */
     public TaskSpec directory(String path) {
         return with(DIRECTORY, path);
     }
 
-    /** Runs it as this user of the host or the image, {@code USER[:GROUP]}. Default: root for programs, and for an image what it says itself. */
+    /**
+     * Sets the user to run as, in the form {@code USER[:GROUP]}, resolved on the host or in the image. The default is
+     * root for a program, and the image's user for a container.
+     */
     public TaskSpec user(String name) {
         if (!name.matches("[A-Za-z0-9_][A-Za-z0-9_.-]*(:[A-Za-z0-9_][A-Za-z0-9_.-]*)?")) {
             throw new IllegalArgumentException(
-                    "user \"" + name + "\": allowed is a user's name or number, and a group's behind a colon");
+                    "invalid user \"" + name + "\": expected USER[:GROUP], as names or numeric IDs");
         }
         return with(USER, name);
     }
 
     /**
-     * Shows an image a directory of its host.
+     * Adds a bind mount of a host directory to the container.
      *
-     * @param mount {@code /on/the/host:/in/the/container}, with {@code :ro} behind it if it is only to be read
+     * @param mount {@code /on/the/host:/in/the/container}, followed by {@code :ro} for a read-only mount
      */
     public TaskSpec mount(String mount) {
         if (!mount.matches("/[^:]*:/[^:]*(:r[ow])?")) {
-            throw new IllegalArgumentException(
-                    "mount \"" + mount + "\": allowed is /on/the/host:/in/the/container, with :ro behind it or not");
+            throw new IllegalArgumentException("invalid mount \"" + mount
+                    + "\": expected /on/the/host:/in/the/container, optionally followed by :ro");
         }
         var all = new ArrayList<>(all(MOUNTS));
         all.add(mount);
         return with(MOUNTS, all);
     }
 
-    /** Shows an image a directory no more: the one that it sees at this path. */
+    /** Removes the bind mount at the given path in the container. */
     public TaskSpec noMount(String inside) {
         return with(
                 MOUNTS,
@@ -216,17 +228,17 @@ public final class TaskSpec {
                         .toList());
     }
 
-    /** Gives it a secret of the swarm, in place of the one that it has at the same path. */
+    /** Gives the task access to a secret, replacing any secret at the same path. */
     public TaskSpec secret(TaskSecret secret) {
         if (kind().equals(PROGRAM) && secret.target().startsWith("/")) {
             throw new IllegalArgumentException("secret " + secret.source() + ", target " + secret.target()
-                    + ": a program has its secrets in " + TaskSecret.DIRECTORY + ", so give a file's name alone");
+                    + ": a program's secrets are always in " + TaskSecret.DIRECTORY + ", so specify only a file name");
         }
         return secrets(Stream.concat(
                 secrets().stream().filter(each -> !each.path().equals(secret.path())), Stream.of(secret)));
     }
 
-    /** Takes the secret of this name away from it. */
+    /** Removes the task's access to the named secret. */
     public TaskSpec noSecret(String name) {
         return secrets(secrets().stream().filter(each -> !each.source().equals(name)));
     }
@@ -236,33 +248,36 @@ public final class TaskSpec {
         return texts.isEmpty() ? without(SECRETS) : with(SECRETS, texts);
     }
 
-    /** Lets it use so many processors at most; 0: as many as there are. */
+    /** Sets the CPU limit, as a number of CPUs; 0 means unlimited. */
     public TaskSpec cpus(double most) {
         if (most == 0) {
             return without(CPUS);
         }
         if (!(most >= 0.001)) {
-            throw new IllegalArgumentException(most + " processors: at least 0.001 are needed");
+            throw new IllegalArgumentException("invalid CPU limit " + most + ": expected at least 0.001");
         }
         return with(CPUS, Double.toString(most));
     }
 
-    /** Lets it use so much memory at most; 0: as much as there is. */
+    /** Sets the memory limit in bytes; 0 means unlimited. */
     public TaskSpec memory(long mostBytes) {
         if (mostBytes == 0) {
             return without(MEMORY);
         }
         if (mostBytes < 1 << 20) {
-            throw new IllegalArgumentException(mostBytes + " bytes of memory: at least 1 MiB is needed");
+            throw new IllegalArgumentException(
+                    "invalid memory limit of " + mostBytes + " bytes: expected at least 1 MiB");
         }
         return with(MEMORY, Long.toString(mostBytes));
     }
 
     /**
-     * Says how it ends when it is told to.
+     * Sets how the task is stopped.
      *
-     * @param signal such as TERM; null: the image's, and TERM for programs
-     * @param grace after which it is killed, up to 365 days. Its connections have as much to end before the signal
+     * @param signal the stop signal, such as TERM, or null for the default: the image's stop signal, or TERM for a
+     *     program
+     * @param grace the time after the signal until the task is killed, up to 365 days. Connections are drained for up
+     *     to the same time before the signal is sent
      */
     public TaskSpec stop(@Nullable String signal, Duration grace) {
         if (signal != null && !SIGNALS.contains(signal.replaceFirst("^SIG", ""))) {
@@ -281,23 +296,23 @@ public final class TaskSpec {
         return with(RESTART, when.text());
     }
 
-    // ------------------------------------------------------------------ what it says
+    // ------------------------------------------------------------------ accessors
 
     public String kind() {
         return one(KIND).orElse("");
     }
 
-    /** A program with its arguments, or an image with what it is to run. */
+    /** Returns the program and its arguments, or the image and its command. */
     public List<String> command() {
         return all(COMMAND);
     }
 
-    /** As {@code NAME=VALUE}. */
+    /** Returns the environment variables as {@code NAME=VALUE} strings. */
     public List<String> environment() {
         return all(ENVIRONMENT);
     }
 
-    /** Returns how often {@link #again} was asked for. */
+    /** Returns the number of updates forced with {@link #again}. */
     public int round() {
         return one(ROUND).map(Integer::parseInt).orElse(0);
     }
@@ -318,23 +333,23 @@ public final class TaskSpec {
         return all(SECRETS).stream().map(TaskSecret::parse).toList();
     }
 
-    /** Empty: as many as there are. */
+    /** Returns the CPU limit, or empty if there is none. */
     public Optional<Double> cpus() {
         return one(CPUS).map(Double::valueOf);
     }
 
-    /** In bytes. Empty: as much as there is. */
+    /** Returns the memory limit in bytes, or empty if there is none. */
     public Optional<Long> memory() {
         return one(MEMORY).map(Long::valueOf);
     }
 
-    /** The signal that ends it, such as TERM. */
+    /** Returns the stop signal, such as TERM, or empty for the default. */
     public Optional<String> stopSignal() {
         return one(SIGNAL);
     }
 
     public Duration stopGrace() {
-        // Earlier releases stored any length, and a task with one that overflows could never be stopped.
+        // Earlier releases stored any duration, and a task whose grace period overflows could never be stopped.
         return one(GRACE)
                 .map(millis -> Duration.ofMillis(Math.clamp(Long.parseLong(millis), 0, MAX_GRACE.toMillis())))
                 .orElse(USUAL_GRACE);
@@ -344,12 +359,15 @@ public final class TaskSpec {
         return one(RESTART).map(Restart::parse).orElse(Restart.ANY);
     }
 
-    /** All of it by names, for {@link #of(Map)}. */
+    /** Returns all settings by name, in the form that {@link #of(Map)} accepts. */
     public Map<String, List<String>> toMap() {
         return values;
     }
 
-    /** Makes a specification of what {@link #toMap} gave. Names that this version does not know stay in it. */
+    /**
+     * Creates a specification from the result of {@link #toMap}. Settings that this version does not know are
+     * preserved.
+     */
     public static TaskSpec of(Map<String, List<String>> values) {
         var all = new TreeMap<String, List<String>>();
         values.forEach((name, value) -> all.put(name, List.copyOf(value)));
@@ -366,7 +384,7 @@ public final class TaskSpec {
         return values.hashCode();
     }
 
-    /** Leaves out the environment, which may have secrets. */
+    /** Returns the kind and the command. The environment is omitted because it may contain secrets. */
     @Override
     public String toString() {
         return kind() + " " + String.join(" ", command());

@@ -1,4 +1,7 @@
-/** Nodes of a swarm, to embed in a program: {@link io.dunlin.swarm.SwarmNode} is where to begin, and {@link io.dunlin.swarm.MemorySwarm} for tests. */
+/**
+ * Embeds a swarm node in an application. Start with {@link io.dunlin.swarm.SwarmNode}, or with
+ * {@link io.dunlin.swarm.MemorySwarm} for tests.
+ */
 @NullMarked
 package io.dunlin.swarm;
 

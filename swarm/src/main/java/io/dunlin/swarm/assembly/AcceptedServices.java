@@ -13,16 +13,17 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Keeps one service that a node cannot apply from blocking the others. A node applies the swarm's services as a whole and refuses the whole for one
- * conflict, such as a published service in a network whose MTU does not fit this host. This class then finds the culprits by bisection, leaves them as
- * they were, and applies the rest.
+ * Prevents one service that a node cannot apply from blocking the others. A node applies the swarm's services
+ * atomically, so one conflict rejects them all; an example is a published service in a network whose MTU does not fit
+ * this host. This class finds the conflicting services by bisection, keeps their previous versions, and applies the
+ * rest.
  */
 final class AcceptedServices {
     private static final int MAX_NAMED = 3;
 
     private final Consumer<Map<String, List<OfferedService>>> node;
 
-    // Written by the one thread that offers.
+    // Written only by the thread that calls offer().
     private volatile Map<Key, OfferedService> applied = Map.of();
     private volatile Set<Key> refused = Set.of();
 
@@ -36,14 +37,14 @@ final class AcceptedServices {
     /**
      * Applies as many of the services as the node accepts.
      *
-     * @throws IllegalStateException naming those that it refused
+     * @throws IllegalStateException if any service is rejected; the message names them
      */
     void offer(Map<String, List<OfferedService>> all) {
         Map<Key, OfferedService> wanted = byKey(all);
         var reasons = new LinkedHashMap<Key, String>();
         try {
             apply(wanted);
-        } catch (RejectedStateException _) { // the bisection meets the same refusal, and knows whose it is
+        } catch (RejectedStateException _) { // bisection hits the same error and identifies the service that causes it
             var remaining = new LinkedHashMap<>(applied);
             remaining.keySet().retainAll(wanted.keySet());
             apply(remaining);

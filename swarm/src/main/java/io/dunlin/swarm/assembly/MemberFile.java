@@ -6,9 +6,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A caller's own file in a membership's directory, stored as durably and privately as the membership's files.
+ * An additional file in the swarm's state directory, stored with the same durability and permissions as the
+ * membership's own files.
  *
- * @param directory the membership's directory, which is created if it is missing
+ * @param directory the state directory, which is created if it is missing
  */
 public record MemberFile(Path directory, String name) {
     /** Returns the content, or empty if the file does not exist. */

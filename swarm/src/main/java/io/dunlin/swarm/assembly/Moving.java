@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Brings what a node has into the swarm that it has joined: its networks, if it is a manager, and the addresses of its endpoints. */
+/**
+ * Imports a standalone node's state into the swarm that it has joined: its endpoint addresses and, on a manager, its
+ * networks.
+ */
 record Moving(SwarmPart membership, Host host, Consumer<String> lines) {
     void bring(OverlayNode node) throws IOException {
         for (OverlayNetwork network : node.networks()) {
@@ -34,7 +37,9 @@ record Moving(SwarmPart membership, Host host, Consumer<String> lines) {
         }
     }
 
-    /** Empty: the swarm has no such network yet, and the endpoints wait for it. */
+    /**
+     * Returns the network's ID, or empty if the swarm does not have the network yet. Its endpoints then wait for it.
+     */
     private Optional<String> idOf(String network) throws IOException {
         try {
             return Optional.of(membership.network(network).id());
@@ -61,7 +66,7 @@ record Moving(SwarmPart membership, Host host, Consumer<String> lines) {
         say("network " + spec.name(), membership.change(new Command.CreateNetwork(entry)));
     }
 
-    /** @param network its id in the swarm */
+    /** @param network the network's ID in the swarm */
     private void bring(String network, Endpoint endpoint) throws IOException {
         say(
                 "the addresses of endpoint " + endpoint.spec().name(),
@@ -74,10 +79,10 @@ record Moving(SwarmPart membership, Host host, Consumer<String> lines) {
                                 .toList())));
     }
 
-    /** Reports a refusal and goes on: a network that is missing is waited for, and an endpoint gets other addresses. */
+    /** Logs a rejection and continues. The node waits for a missing network, and an endpoint gets new addresses. */
     private void say(String what, Outcome outcome) {
         if (outcome instanceof Outcome.Refused(var reason, var text) && reason != Outcome.Reason.EXISTS) {
-            lines.accept(what + " did not come along: " + text);
+            lines.accept(what + " could not be imported into the swarm: " + text);
         }
     }
 }

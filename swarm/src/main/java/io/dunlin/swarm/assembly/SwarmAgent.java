@@ -21,9 +21,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Keeps one running overlay node in the state that its swarm wants, and adds every failure to the node's health report. Thread-safe. The agent has three
- * parts:
- *
+ * Reconciles one running overlay node with the swarm's desired state, and adds every failure to the node's health
+ * report. Thread-safe. The agent has three parts:
  * <ul>
  *   <li>{@link NetworkAgent} applies services and published ports.
  *   <li>{@link TaskAgent} runs the tasks that are assigned to this node.

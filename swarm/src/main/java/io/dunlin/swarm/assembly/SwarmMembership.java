@@ -150,9 +150,9 @@ public final class SwarmMembership implements Closeable {
         if (membership.news().isEmpty()) {
             settings.log()
                     .accept("node " + settings.name()
-                            + " waits for the managers of its swarm, of whom it has not heard yet: "
+                            + " is waiting for its assignments from the swarm's managers: "
                             + settings.directory().resolve("node/news")
-                            + " is missing or damaged, and they send it again");
+                            + " is missing or damaged, so they must resend it");
         }
         while (membership.news().isEmpty()) {
             host.pause(POLL_INTERVAL);
@@ -200,7 +200,7 @@ public final class SwarmMembership implements Closeable {
         return new SwarmAgent(membership, host, node, reconciler, agent);
     }
 
-    /** Returns the node's standing in the swarm. */
+    /** Returns the node's membership status. */
     public MemberStatus status() {
         NodeView view = view();
         List<HostPort> managers = membership.managers().stream()
@@ -221,8 +221,8 @@ public final class SwarmMembership implements Closeable {
             return view().networks().stream().map(NetworkEntry::name).anyMatch(name::equalsIgnoreCase)
                     || !membership.network(name).id().isEmpty();
         } catch (IOException _) {
-            return false; // The network does not exist, or the managers are unreachable, which the node's health
-            // reports.
+            return false; // The network does not exist, or the managers are unreachable.
+            // The node's health report covers the second case.
         }
     }
 
@@ -276,7 +276,7 @@ public final class SwarmMembership implements Closeable {
         Files.deleteIfExists(SwarmSettings.ring(settings.directory()));
     }
 
-    /** Disconnects from the swarm, which keeps the node's place. Idempotent. */
+    /** Disconnects from the swarm. The node remains a member. Idempotent. */
     @Override
     public void close() throws IOException {
         Active running = active;

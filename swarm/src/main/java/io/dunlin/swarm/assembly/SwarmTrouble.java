@@ -5,11 +5,14 @@ import io.dunlin.cluster.manager.Membership;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Says when a node hears nothing from its swarm's managers, and when it does again. What it has goes on meanwhile. */
+/**
+ * Logs when a node loses contact with the swarm's managers, and when contact is restored. Running workloads are not
+ * affected in between.
+ */
 final class SwarmTrouble implements AutoCloseable {
     private static final Duration LOOK = Duration.ofSeconds(1);
 
-    /** Managers that start anew, or choose another leader, are back by then. */
+    /** The number of failed polls to tolerate before logging, enough for a manager restart or a leader election. */
     private static final int LOOKS = 5;
 
     private final Thread thread;
@@ -23,24 +26,24 @@ final class SwarmTrouble implements AutoCloseable {
                     String trouble = membership.trouble();
                     if (!trouble.isEmpty() && looks++ == LOOKS) {
                         isOwnManager = trouble.equals(membership.managerTrouble());
-                        lines.accept((isOwnManager ? "" : "this node goes on without its swarm's managers: ")
+                        lines.accept((isOwnManager ? "" : "this node keeps running without its swarm's managers: ")
                                 + trouble
                                 + (membership.isRemoved()
-                                        ? ". \"overlay-node swarm leave\" ends its part in the swarm"
+                                        ? ". Run \"overlay-node swarm leave\" to leave the swarm"
                                         : ""));
                     } else if (trouble.isEmpty()) {
                         if (looks > LOOKS) {
                             lines.accept(
                                     isOwnManager
                                             ? "this node's manager has recovered"
-                                            : "the swarm's managers are heard again");
+                                            : "contact with the swarm's managers is restored");
                         }
                         looks = 0;
                     }
                     host.pause().sleep(LOOK);
                 }
             } catch (InterruptedException e) {
-                // the node is ending
+                // The node is shutting down.
             }
         });
     }

@@ -5,7 +5,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.function.Supplier;
 
-/** The clock and the randomness of the machine that the program runs on: they come from here, and all else is given them. */
+/** Provides the system clock and the secure random source. All other classes receive them as arguments. */
 public final class ThisHost {
     private static final Supplier<Clock> CLOCK = Clock::systemUTC;
     private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;

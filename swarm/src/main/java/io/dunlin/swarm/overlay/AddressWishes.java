@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells managers, as soon as they can be reached, that an endpoint has gone, or that it has certain addresses. Only the last wish for an endpoint counts. Any thread may wish;
- * a thread of its own delivers.
+ * Queues address claims and releases, and sends them to the managers as soon as they are reachable. Only the latest
+ * request for each endpoint is kept. Thread-safe; a dedicated thread sends the requests.
  */
 final class AddressWishes {
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -24,13 +24,13 @@ final class AddressWishes {
     private final Host host;
     private final Refusals refusals;
     private final Thread thread;
-    private final Map<Endpoint, List<Address>> open = new LinkedHashMap<>(); // under this
-    private @Nullable Endpoint underWay; // under this
+    private final Map<Endpoint, List<Address>> open = new LinkedHashMap<>(); // guarded by this
+    private @Nullable Endpoint underWay; // guarded by this
 
-    /** @param network its id */
+    /** Identifies an endpoint by the ID of its network and its name. */
     record Endpoint(String network, String name) {}
 
-    /** Hears that the managers have refused addresses to an endpoint. */
+    /** Notified when the managers reject an endpoint's address claim. */
     @FunctionalInterface
     interface Refusals {
         void refused(Endpoint endpoint, List<Address> addresses, String reason);
@@ -43,14 +43,14 @@ final class AddressWishes {
         this.thread = Thread.ofVirtual().name("dunlin-wishes-" + node).start(this::run);
     }
 
-    /** @param addresses none: the endpoint is no more */
+    /** Queues a claim for the addresses, or a release if the list is empty. */
     synchronized void put(Endpoint endpoint, List<Address> addresses) {
         open.remove(endpoint);
         open.put(endpoint, addresses);
         notifyAll();
     }
 
-    /** Drops the wish for an endpoint, and waits for one that is being delivered. */
+    /** Cancels the endpoint's queued request, and waits for a request in flight to finish. */
     synchronized void drop(Endpoint endpoint) throws InterruptedException {
         open.remove(endpoint);
         while (endpoint.equals(underWay)) {
@@ -69,7 +69,7 @@ final class AddressWishes {
                 }
             }
         } catch (InterruptedException e) {
-            // stopped
+            // Interrupted by stop().
         }
     }
 
@@ -82,7 +82,7 @@ final class AddressWishes {
         return Map.entry(first, open.getOrDefault(first, List.of()));
     }
 
-    /** @return false if nobody has answered */
+    /** Sends one request. Returns false if it must be retried because the managers did not commit it. */
     private boolean ask(Endpoint endpoint, List<Address> addresses) throws InterruptedException {
         String node = membership.node();
         try {
@@ -93,9 +93,9 @@ final class AddressWishes {
             if (outcome instanceof Outcome.Refused refused) {
                 refusals.refused(endpoint, addresses, refused.text());
             }
-            return true; // a claim that is refused is refused again when the endpoint comes
+            return true; // do not retry: a rejected claim fails again when the endpoint is attached
         } catch (Refused e) {
-            return false; // nothing can be decided for now
+            return false; // the managers cannot commit changes at the moment
         } catch (IOException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
@@ -106,7 +106,7 @@ final class AddressWishes {
 
     private synchronized void end(Map.Entry<Endpoint, List<Address>> wish, boolean isDone) {
         if (isDone) {
-            open.remove(wish.getKey(), wish.getValue()); // unless another one has come
+            open.remove(wish.getKey(), wish.getValue()); // keeps a newer request for the same endpoint
         }
         underWay = null;
         notifyAll();

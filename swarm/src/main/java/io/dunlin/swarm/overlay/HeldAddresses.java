@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * The addresses that a node's endpoints use, compared with what the managers have allocated.
+ * Compares the addresses that a node's endpoints use with those that the managers have allocated.
  *
- * <p>Managers that were restored from a backup have forgotten recent allocations. The node then claims the addresses again,
- * so that they stay with their endpoints and go to nobody else. Only if the managers refuse does the endpoint have to give
- * them up. Thread-safe.
+ * <p>Managers that were restored from a backup have lost recent allocations. The node then claims the addresses again,
+ * so that they are not allocated to another endpoint. An endpoint must release its addresses only if the managers
+ * reject the claim. Thread-safe.
  */
 final class HeldAddresses {
     private final BiConsumer<Endpoint, List<Address>> claim;
@@ -31,7 +31,7 @@ final class HeldAddresses {
         }
     }
 
-    /** @param claim asks the managers for exactly these addresses, without waiting */
+    /** @param claim requests exactly the given addresses from the managers, without blocking */
     HeldAddresses(BiConsumer<Endpoint, List<Address>> claim) {
         this.claim = claim;
     }
@@ -44,12 +44,12 @@ final class HeldAddresses {
         held.remove(endpoint);
     }
 
-    /** Forgets the endpoints of the network with this id. */
+    /** Removes all endpoints of the network with the given ID. */
     synchronized void removeAll(String network) {
         held.keySet().removeIf(endpoint -> endpoint.network().equals(network));
     }
 
-    /** Claims the addresses that the view lacks, once for each time that they go missing. */
+    /** Claims the addresses that are missing from the view, once each time they disappear. */
     synchronized void reconcile(NodeView view) {
         Map<Endpoint, Set<Address>> allocated = new HashMap<>();
         view.endpoints()
@@ -70,11 +70,11 @@ final class HeldAddresses {
     synchronized void refused(Endpoint endpoint, List<Address> addresses, String reason) {
         Held each = held.get(endpoint);
         if (each != null && each.addresses.equals(addresses)) {
-            each.refusal = Optional.of("the swarm's managers have taken it back: " + reason);
+            each.refusal = Optional.of("the swarm's managers have revoked the address: " + reason);
         }
     }
 
-    /** Says why the endpoint must give up its addresses. Empty if it may keep them. */
+    /** Returns why the endpoint must release its addresses, or empty if it may keep them. */
     synchronized Optional<String> refusal(Endpoint endpoint) {
         Held each = held.get(endpoint);
         return each == null ? Optional.empty() : each.refusal;

@@ -35,14 +35,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Networks and addresses as the managers of a swarm have decided. What this node had before it has again without them: it keeps that on its disk. Only what is new has to
- * wait until they can be asked.
+ * Obtains networks and addresses from the swarm's managers. Existing allocations are stored on disk, so the node
+ * recovers them without a manager. Only new allocations require one.
  */
 final class ManagedAddresses implements AddressAuthority {
-    /** The time in which a node hears of a decision. */
+    /** The maximum time to wait for a committed change to appear in this node's assignments. */
     private static final Duration NEWS = Duration.ofSeconds(10);
 
-    /** The time in which workloads come back after the node has started, and get the addresses that they had. */
+    /** The time that workloads have to return after a node restart before their addresses are released. */
     static final Duration RETURN = Duration.ofHours(1);
 
     private final SwarmPart membership;
@@ -52,15 +52,15 @@ final class ManagedAddresses implements AddressAuthority {
     private final HeldAddresses held = new HeldAddresses(this::claim);
     private final Consumer<Assignments> listener = this::heard;
 
-    /** Endpoints that the node has, or waits for. */
+    /** The endpoints that are attached to this node or are expected to be. */
     private final Set<AddressWishes.Endpoint> expected = ConcurrentHashMap.newKeySet();
 
     private final Thread tidier;
 
-    /** Networks that the node takes part in, by the name that they were asked for with. */
+    /** The networks that the node has joined, keyed by the name used to open them. */
     private final Map<String, NetworkEntry> open = new ConcurrentHashMap<>();
 
-    /** @param knowsCluster whether the node has heard of all others, as far as that can be said */
+    /** @param knowsCluster reports whether the node has, as far as it can tell, discovered all other nodes */
     ManagedAddresses(SwarmPart membership, Host host, IpAddress dataPath, BooleanSupplier knowsCluster) {
         this.membership = membership;
         this.isUnderlayIpv4 = dataPath.isIpv4();
@@ -76,7 +76,7 @@ final class ManagedAddresses implements AddressAuthority {
                             giveBack();
                         }
                     } catch (InterruptedException e) {
-                        // stopped
+                        // Interrupted by stop().
                     }
                 });
     }
@@ -89,7 +89,10 @@ final class ManagedAddresses implements AddressAuthority {
         wishes.put(endpoint, addresses);
     }
 
-    /** Releases allocations that no endpoint here uses: they are left from before a restart, or came back with a backup. */
+    /**
+     * Releases allocations that no local endpoint uses, such as those left from before a restart or restored from a
+     * backup.
+     */
     private void giveBack() {
         view().stream()
                 .flatMap(view -> view.endpoints().stream())
@@ -131,7 +134,11 @@ final class ManagedAddresses implements AddressAuthority {
         }
     }
 
-    /** @throws IllegalStateException if the swarm's network is not what is asked for */
+    /**
+     * Fills in the requested specification from the swarm's network.
+     *
+     * @throws IllegalStateException if the two conflict
+     */
     private NetworkSpec complete(NetworkSpec asked, NetworkEntry entry) {
         List<Cidr> subnets = entry.subnets().stream()
                 .map(AddressPlan::subnet)
@@ -141,11 +148,11 @@ final class ManagedAddresses implements AddressAuthority {
                 || !asked.subnets().isEmpty() && !new HashSet<>(asked.subnets()).equals(new HashSet<>(subnets))
                 || asked.isEncrypted() && !entry.isEncrypted();
         if (isOther) {
-            throw new IllegalStateException(
-                    "network \"" + asked.name() + "\" of the swarm has VNI " + entry.vni() + " and "
-                            + subnets + (entry.isEncrypted() ? ", encrypted" : "") + ", and is asked for with "
-                            + (asked.vni() == null ? "" : "VNI " + asked.vni() + " and ") + asked.subnets()
-                            + (asked.isEncrypted() ? ", encrypted" : "") + ": leave that out, or make another network");
+            throw new IllegalStateException("network \"" + asked.name() + "\" of the swarm has VNI " + entry.vni()
+                    + " and "
+                    + subnets + (entry.isEncrypted() ? ", encrypted" : "") + ", but was requested with "
+                    + (asked.vni() == null ? "" : "VNI " + asked.vni() + " and ") + asked.subnets()
+                    + (asked.isEncrypted() ? ", encrypted" : "") + ": omit these settings, or create another network");
         }
         int mtu = entry.mtu() == 0 ? asked.mtu() : InnerMtu.of(entry.mtu(), isUnderlayIpv4, entry.isEncrypted());
         return new NetworkSpec(
@@ -202,7 +209,7 @@ final class ManagedAddresses implements AddressAuthority {
             wishes.drop(endpoint);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("the node is ending", e);
+            throw new IOException("the node is shutting down", e);
         }
         if (view().filter(view -> isGranted(view, endpoint, claimed)).isEmpty()) {
             ask(endpoint, claimed);
@@ -226,11 +233,11 @@ final class ManagedAddresses implements AddressAuthority {
         }
     }
 
-    /** Returns virtual IPs as they are: managers granted them with the service. */
+    /** Returns the virtual IPs unchanged, because the managers allocated them when the service was created. */
     private static List<IpAddress> virtualIps(String holder, List<IpAddress> wanted) {
         if (wanted.isEmpty()) {
             throw new IllegalStateException(Holders.text(holder)
-                    + " gets its virtual IP from the swarm: \"overlay-node service create\" makes it, on a manager");
+                    + " must get its virtual IP from the swarm: run \"overlay-node service create\" on a manager");
         }
         return wanted;
     }
@@ -248,7 +255,7 @@ final class ManagedAddresses implements AddressAuthority {
             expected.add(endpoint);
             List<Address> claimed =
                     addresses.stream().map(IpamAddresses::address).toList();
-            if (!Holders.isVips(name)) { // A virtual IP belongs to its service, and goes with it.
+            if (!Holders.isVips(name)) { // A virtual IP belongs to its service and is released with it.
                 held.put(endpoint, claimed);
             }
             claim(endpoint, claimed);
@@ -270,19 +277,19 @@ final class ManagedAddresses implements AddressAuthority {
         }
     }
 
-    // ------------------------------------------------------------------ what is so
+    // ------------------------------------------------------------------ status
 
     @Override
     public int reclaim(String node) {
         throw new IllegalStateException("the addresses of node \"" + node
-                + "\" are free when it is removed from the swarm: \"overlay-node node rm\" does that, on a manager");
+                + "\" are released when it is removed from the swarm: run \"overlay-node node rm\" on a manager");
     }
 
     @Override
     public PoolsStatus status() {
         try {
             return membership.requireManager().read(state -> new PoolsStatus(state.usage(), networks(state)));
-        } catch (Refused e) { // a worker knows its own
+        } catch (Refused e) { // a worker knows only the networks that it has joined
             return new PoolsStatus(
                     List.of(),
                     view().stream()

@@ -13,17 +13,20 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A service's published ports as managers keep them: the numbers are theirs to choose, and the addresses of hosts and the options are settings for the nodes, one for each port. */
+/**
+ * Converts a service's published ports to and from its entry in the cluster state. The managers assign the port
+ * numbers. Each port's host address and options are stored as opaque settings for the nodes.
+ */
 public final class PublishedPorts {
-    /** Addresses in the order of the ports, with a comma between two; nothing where a port has all addresses. */
+    /** The key of the comma-separated host addresses, in port order. An empty element means all addresses. */
     private static final String ADDRESSES = "publishedAt";
 
-    /** {@link PortOptions} in the order of the ports, with a semicolon between two; nothing where a port has none. */
+    /** The key of the semicolon-separated {@link PortOptions}, in port order. An empty element means no options. */
     private static final String OPTIONS = "publishedWith";
 
     private PublishedPorts() {}
 
-    /** The same service with these ports and no others. */
+    /** Returns a copy of the service with its published ports replaced. */
     public static ServiceEntry set(ServiceEntry service, List<PublishedPort> ports) {
         SortedMap<String, String> settings = new TreeMap<>(service.settings());
         if (ports.stream().allMatch(port -> port.address() == null)) {
@@ -55,7 +58,7 @@ public final class PublishedPorts {
         return new io.dunlin.cluster.state.PublishedPort(protocol, port.published(), port.target(), port.isOnHost());
     }
 
-    /** The ports of a service. */
+    /** Returns the published ports of a service. */
     public static List<PublishedPort> of(ServiceEntry service) {
         String[] addresses = service.settings().getOrDefault(ADDRESSES, "").split(",", -1);
         String[] options = service.settings().getOrDefault(OPTIONS, "").split(";", -1);
@@ -82,7 +85,9 @@ public final class PublishedPorts {
         };
     }
 
-    /** Whether a service has what was asked for, whatever numbers were chosen. */
+    /**
+     * Returns whether the service publishes exactly the requested ports, ignoring automatically assigned port numbers.
+     */
     public static boolean has(ServiceEntry service, List<PublishedPort> asked) {
         List<PublishedPort> ports = of(service);
         return ports.size() == asked.size()

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The rules for what nodes of a swarm may announce, over the allocations that this node received last. Immutable. */
+/** Validates what swarm nodes announce against the allocations that this node last received. Immutable. */
 final class SwarmAllocations implements Allocations {
     private final Map<Integer, Network> byVni = new HashMap<>();
 
@@ -29,10 +29,10 @@ final class SwarmAllocations implements Allocations {
         final Map<IpAddress, String> owners = new HashMap<>();
         final Set<IpAddress> vips = new HashSet<>();
 
-        /** Every node with an address in the network is a key, even if it has no task. */
+        /** The services that each node has tasks for. Every node with an address in the network has an entry. */
         final Map<String, Set<String>> servicesByNode = new HashMap<>();
 
-        /** A value is empty if this version cannot read the service's settings. */
+        /** The services by name. A value is empty if this version cannot read the service's settings. */
         final Map<String, Optional<ServiceSpec>> services = new HashMap<>();
 
         Network(NetworkEntry network, NetworkAllocations allocations, List<ServiceEntry> itsServices) {
@@ -78,7 +78,7 @@ final class SwarmAllocations implements Allocations {
         try {
             return Optional.of(ServiceSettings.spec(service));
         } catch (IllegalStateException e) {
-            return Optional.empty(); // SwarmServices reports it
+            return Optional.empty(); // SwarmServices reports the error
         }
     }
 
@@ -103,8 +103,8 @@ final class SwarmAllocations implements Allocations {
     }
 
     /**
-     * Any node may repeat a service of the managers. A service that they do not know, such as one from a node's
-     * configuration file, needs a node that is in the network, and virtual IPs that are not allocated.
+     * Any node may announce a service exactly as the managers define it. A service unknown to them, such as one from a
+     * configuration file, is accepted only from a node in the network, and only with unallocated virtual IPs.
      */
     @Override
     public boolean mayDefine(String node, Vni vni, ServiceSpec service) {

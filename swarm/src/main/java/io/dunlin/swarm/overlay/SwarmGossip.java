@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Makes the gossip settings of a node in a swarm. Its key comes from the managers, and its seeds are the managers. Each removal of a node changes the key.
+ * Provides the gossip configuration of a swarm node. The managers supply the gossip key and act as seeds. The key is
+ * rotated whenever a node is removed.
  */
 public final class SwarmGossip implements AutoCloseable {
     private final SwarmPart membership;
@@ -26,7 +27,7 @@ public final class SwarmGossip implements AutoCloseable {
         this.keys = keys;
     }
 
-    /** Begins to keep the keys of a node that has heard from managers. */
+    /** Starts tracking the gossip keys. The node must already have received its assignments. */
     public static SwarmGossip of(SwarmPart membership) {
         List<byte[]> now = membership.news().orElseThrow().gossipKeys();
         var gossip = new SwarmGossip(
@@ -49,10 +50,10 @@ public final class SwarmGossip implements AutoCloseable {
     }
 
     /**
-     * Returns the settings to start gossip with.
+     * Returns the configuration with which to start gossip.
      *
-     * @param dataPath the node's own address on the underlay
-     * @param advertise where managers and nodes reach this host
+     * @param dataPath the node's local underlay address
+     * @param advertise the address at which other nodes reach this host
      */
     public GossipConfig config(String dataPath, String advertise) throws IOException {
         Assignments news = membership.news().orElseThrow();

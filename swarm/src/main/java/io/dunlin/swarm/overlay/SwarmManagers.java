@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The managers of a swarm that a node is a member of. */
+/** Connects an overlay node to the managers of its swarm. */
 public final class SwarmManagers implements Managers {
-    /** The time in which news reaches all nodes. A node that has heard of no other by then is alone. */
+    /** The time for gossip to reach all nodes. A node that has discovered no peer by then assumes that it has none. */
     private static final Duration SETTLED = Duration.ofSeconds(2);
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -74,12 +74,15 @@ public final class SwarmManagers implements Managers {
                     host.pause().sleep(LOOK);
                 }
             } catch (InterruptedException e) {
-                // stopped
+                // Interrupted by stop().
             }
         });
     }
 
-    /** The due time is part of what managers agree on, so that it outlives the leader. One that dies in between has keys turn twice, which does no harm. */
+    /**
+     * Rotates the keys if this node is the leader and a rotation is due. The due time is in the Raft state, so it
+     * survives a change of leader. If the leader fails midway, the keys are rotated twice, which is harmless.
+     */
     private void turnIfDue(Runnable turn) {
         Optional<? extends Agreement> leader =
                 membership.manager().filter(manager -> manager.leader().equals(Optional.of(membership.node())));
@@ -91,7 +94,7 @@ public final class SwarmManagers implements Managers {
                 var _ = leader.get().change(new Command.ScheduleKeys(NEVER));
             }
         } catch (IOException e) {
-            // it leads no more, or cannot decide: the next one does it, or this one later
+            // Leadership or quorum was lost. The next leader, or a later poll, retries.
         }
     }
 

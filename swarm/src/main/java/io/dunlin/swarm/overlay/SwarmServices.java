@@ -19,11 +19,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Tells which services the swarm has in a node's networks, whenever that changes. On a thread of its own: who hears the news must not wait for endpoints, which may wait for
- * news themselves.
+ * Notifies a listener whenever the swarm's services in this node's networks change. It uses its own thread, because
+ * applying services can wait for endpoints, which in turn can wait for the thread that delivers assignments.
  */
 public final class SwarmServices implements AutoCloseable {
-    /** After a failure the services are offered again at this interval, also without news. */
+    /** The interval at which a failed update is retried if no new assignments arrive. */
     private static final Duration RETRY = Duration.ofSeconds(15);
 
     private static final String OFFERING = "cannot apply the swarm's services on this node";
@@ -37,10 +37,10 @@ public final class SwarmServices implements AutoCloseable {
     private final Thread thread;
 
     /**
-     * Begins to tell.
+     * Starts delivering updates.
      *
-     * @param offer takes all services by the names of their networks. If it throws, it is called again later
-     * @param lines gets what cannot be offered, for people
+     * @param offer receives all services, keyed by network name; if it throws, it is called again later
+     * @param lines receives a log line for each failure
      */
     public SwarmServices(SwarmPart part, Consumer<Map<String, List<OfferedService>>> offer, Consumer<String> lines) {
         this.part = part;
@@ -64,7 +64,7 @@ public final class SwarmServices implements AutoCloseable {
                 Optional.ofNullable(news).or(part::news).ifPresent(this::apply);
             }
         } catch (InterruptedException e) {
-            // the node is ending
+            // The node is shutting down.
         }
     }
 
@@ -87,12 +87,12 @@ public final class SwarmServices implements AutoCloseable {
         return Stream.concat(troubles.all().stream(), unreadable.all().stream()).toList();
     }
 
-    /** Returns the services that there are now, by the names of their networks. */
+    /** Returns the current services, keyed by network name. */
     public Map<String, List<OfferedService>> now() {
         return services(part.news().orElseThrow().view(), new HashMap<>());
     }
 
-    /** @param skipped gets the reason for each service that cannot be read */
+    /** @param skipped receives the reason for each service that cannot be read */
     private static Map<String, List<OfferedService>> services(NodeView view, Map<String, String> skipped) {
         Map<String, List<OfferedService>> byNetwork = new HashMap<>();
         for (NetworkEntry network : view.networks()) {

@@ -11,23 +11,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** Settings of an overlay node that come from its swarm. */
+/** Derives an overlay node's settings from its swarm. */
 public final class SwarmSettings {
-    /** In the swarm's directory. */
+    /** The name of the key ring file in the swarm's state directory. */
     private static final String RING = "ring";
 
     private SwarmSettings() {}
 
-    /** Returns the file of the keys that turn, for nodes that do not name one themselves. */
+    /** Returns the default key ring file, used by nodes that do not configure one. */
     public static Path ring(Path directory) {
         return directory.resolve(RING);
     }
 
     /**
-     * Returns the same file as {@link #ring}, after deleting it if it is damaged. A swarm node does not depend on it: the
-     * gossip key comes from the managers, and the other nodes supply the data path's keys.
+     * Returns the same file as {@link #ring}, after deleting it if it is corrupt. A swarm node does not depend on the
+     * file: the managers supply the gossip key, and the other nodes supply the data-path keys.
      *
-     * @param log gets a line if the file is deleted
+     * @param log receives a log line if the file is deleted
      */
     public static Path usableRing(Path directory, Consumer<String> log) throws IOException {
         Path ring = ring(directory);
@@ -35,16 +35,18 @@ public final class SwarmSettings {
             new KeyRingFile(ring).read().ifPresent(KeyRing::close);
         } catch (KeyRingException e) {
             Files.delete(ring);
-            log.accept("discarded the damaged " + e.getMessage() + ". The node gets the keys from the swarm again");
+            log.accept(
+                    "discarded the damaged " + e.getMessage() + ". The node will fetch the keys from the swarm again");
         }
         return ring;
     }
 
     /**
-     * Completes a node's settings.
+     * Returns the node's configuration with the name and gossip settings of the swarm.
      *
-     * @param part of the node in its swarm, which has heard from managers: it has an ending to its name there where another node has the same
-     * @param gossip the swarm's
+     * @param part the node's membership, which must have received assignments. Its name has a suffix if another node
+     *     already had the configured name
+     * @param gossip the swarm's gossip configuration
      */
     public static NodeConfig complete(NodeConfig config, SwarmPart part, GossipConfig gossip) {
         return new NodeConfig(

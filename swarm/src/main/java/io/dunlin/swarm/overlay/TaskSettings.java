@@ -13,7 +13,10 @@ import io.dunlin.swarm.TaskSpec;
 import java.util.List;
 import java.util.Map;
 
-/** The tasks of a service as managers keep them: how many, where and when is theirs to read, and what a task runs is JSON for the nodes. */
+/**
+ * Converts a service's task settings to and from the cluster state. The managers interpret the replica count, placement
+ * and update policy; the task specification is opaque JSON for the nodes.
+ */
 public final class TaskSettings {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int MILLI = 1000;
@@ -21,9 +24,9 @@ public final class TaskSettings {
     private TaskSettings() {}
 
     /**
-     * Describes tasks for managers.
+     * Returns the form that the managers store.
      *
-     * @throws IllegalArgumentException if managers could not read a condition on nodes, or there are too many tasks
+     * @throws IllegalArgumentException if a placement constraint is invalid, or the replica count is too high
      */
     public static ServiceTasks of(TaskSpec spec, Replicas replicas) {
         Replicas.Exchange exchange = replicas.exchange();
@@ -39,7 +42,7 @@ public final class TaskSettings {
                         exchange.atATime(), exchange.pause(), exchange.isStartFirst(), exchange.isTakenBack()));
     }
 
-    /** Returns the replicas that managers keep. */
+    /** Returns the stored scheduling settings. */
     public static Replicas replicas(ServiceTasks tasks) {
         Replicas replicas = tasks.isOnEveryNode() ? Replicas.onEveryNode() : Replicas.of(tasks.replicas());
         for (Constraint constraint : tasks.constraints()) {
@@ -63,20 +66,20 @@ public final class TaskSettings {
                     spec.secrets().stream().map(TaskSecret::source).distinct().toList();
             return new TaskText(secrets, JSON.writeValueAsString(spec.toMap())).text();
         } catch (JacksonException e) {
-            throw new IllegalStateException("a map of texts is always JSON", e);
+            throw new IllegalStateException("cannot serialize a map of strings as JSON", e);
         }
     }
 
     /**
-     * Reads what a task runs.
+     * Parses a stored task specification.
      *
-     * @throws IllegalArgumentException if any part of it cannot be read; the message repeats none of it
+     * @throws IllegalArgumentException if any part is invalid; the message does not quote the input
      */
     public static TaskSpec read(String run) {
         try {
             TaskSpec spec = TaskSpec.of(
                     JSON.readValue(TaskText.of(run).forNodes(), new TypeReference<Map<String, List<String>>>() {}));
-            // These parse their values on each call. Fail here rather than in a listing or in a running task.
+            // These accessors parse lazily. Fail here rather than in a listing or in a running task.
             var _ = List.of(spec.secrets(), spec.cpus(), spec.memory(), spec.round(), spec.stopGrace(), spec.restart());
             return spec;
         } catch (JacksonException | RuntimeException e) {

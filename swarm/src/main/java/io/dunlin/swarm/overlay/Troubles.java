@@ -15,18 +15,21 @@ import java.util.function.Consumer;
  * activity succeeds. Thread-safe.
  */
 public final class Troubles {
-    /** Bounds both the failures that are listed and the lines that are remembered as logged. */
+    /** The maximum number of listed failures, and of lines remembered as already logged. */
     private static final int MAX_ENTRIES = 1000;
 
     private final Consumer<String> log;
-    private final Map<String, String> byActivity = new LinkedHashMap<>(); // under this
-    private final SequencedSet<String> logged = new LinkedHashSet<>(); // under this
+    private final Map<String, String> byActivity = new LinkedHashMap<>(); // guarded by this
+    private final SequencedSet<String> logged = new LinkedHashSet<>(); // guarded by this
 
     public Troubles(Consumer<String> log) {
         this.log = log;
     }
 
-    /** Describes a failure by its message if it is an expected kind, and otherwise by its type and origin too, which a bug report needs. */
+    /**
+     * Describes a failure. An expected exception is described by its message; any other also by its type and origin,
+     * for bug reports.
+     */
     public static String describe(Throwable failure) {
         boolean isExpected = failure instanceof IOException
                 || failure instanceof IllegalArgumentException
@@ -47,15 +50,15 @@ public final class Troubles {
     }
 
     /**
-     * Records that an activity fails.
+     * Records that an activity has failed.
      *
-     * @param activity begins the line, as in "cannot schedule tasks", and is the key for {@link #clear}
+     * @param activity the start of the log line, such as "cannot schedule tasks", and the key for {@link #clear}
      */
     public void raise(String activity, Throwable failure) {
         raise(activity, describe(failure));
     }
 
-    /** Records that an activity fails for a reason that is not an exception. */
+    /** Records that an activity has failed without an exception. */
     public void raise(String activity, String reason) {
         String line = activity + ": " + reason;
         if (remember(activity, line)) {
@@ -65,7 +68,7 @@ public final class Troubles {
 
     private synchronized boolean remember(String activity, String line) {
         if (byActivity.size() == MAX_ENTRIES && !byActivity.containsKey(activity)) {
-            return false; // the list is anything but empty, and this one gets its turn when another is fixed
+            return false; // the list is full; this failure is recorded after another one is cleared
         }
         boolean isNew = !line.equals(byActivity.put(activity, line)) && logged.add(line);
         if (logged.size() > MAX_ENTRIES) {
@@ -79,7 +82,7 @@ public final class Troubles {
         byActivity.remove(activity);
     }
 
-    /** Replaces all failures by these reasons, keyed by activity. */
+    /** Replaces all failures with the given reasons, keyed by activity. */
     public void replace(Map<String, String> reasons) {
         retain(reasons.keySet());
         reasons.forEach(this::raise);

@@ -1,4 +1,4 @@
-/** Gives a node what its swarm has for it: networks, addresses, services and the keys of its gossip. */
+/** Supplies an overlay node with the networks, addresses, services and gossip keys of its swarm. */
 @NullMarked
 package io.dunlin.swarm.overlay;
 

@@ -3,7 +3,9 @@ package io.dunlin.swarm.tasks;
 import io.dunlin.node.OverlayNetwork;
 import java.io.IOException;
 
-/** The network of one task, in which the node takes part for as long as it keeps the task. For one thread. */
+/**
+ * One task's reference to its network. The node stays in the network while the task is assigned to it. Not thread-safe.
+ */
 final class TaskNetwork {
     private final TaskNetworks networks;
     private final String name;
@@ -14,7 +16,10 @@ final class TaskNetwork {
         this.name = name;
     }
 
-    /** Returns the network as it is: it may have been left, and joined anew with other settings. */
+    /**
+     * Returns the current network instance, which changes if the node has left the network and rejoined it with other
+     * settings.
+     */
     OverlayNetwork get() throws IOException {
         OverlayNetwork network = isJoined ? networks.find(name) : networks.join(name);
         isJoined = true;

@@ -3,14 +3,14 @@ package io.dunlin.swarm.tasks;
 import io.dunlin.node.OverlayNetwork;
 import java.io.IOException;
 
-/** Has the node take part in networks for its tasks. */
+/** Joins and leaves networks on behalf of a node's tasks. */
 public interface TaskNetworks {
-    /** Returns the network, in which the node takes part from now on. Called for each task. */
+    /** Joins a network and returns it. Called once for each task. */
     OverlayNetwork join(String network) throws IOException;
 
-    /** Returns a network that was joined, as it is now: it may have been left meanwhile, and is joined again then. */
+    /** Returns the current instance of a joined network, and rejoins it if the node has left it in the meantime. */
     OverlayNetwork find(String network) throws IOException;
 
-    /** Ends what {@link #join} began. The node may have other reasons to stay. */
+    /** Releases the reference that {@link #join} acquired. The node stays in the network if it is still in use. */
     void leave(String network);
 }
