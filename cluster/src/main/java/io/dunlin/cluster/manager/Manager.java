@@ -93,19 +93,19 @@ public final class Manager implements Agreement, Closeable {
             Host host,
             Duration patience) {}
 
-    private Manager(Setup setup, DiskFiles files, Credentials credentials, Roots roots, Seat seat)
+    private Manager(Setup setup, DiskFiles files, Credentials credentials, Roots roots, Seat raftIdentity)
             throws IOException, GeneralSecurityException {
         Host host = setup.host();
         this.setup = setup;
         this.files = files;
         this.roots = roots;
         this.identity = new Identity(files, credentials, roots, host.clock(), host.random());
-        this.requests = new Requests(seat.self().node(), host.clock());
+        this.requests = new Requests(raftIdentity.self().node(), host.clock());
         this.calls = new RpcClient(identity::tls, host.nanoClock());
         this.peers = new PeerLinks(setup.book(), calls, host, identity::endorsement);
         var watches = new Watches(this::news);
         this.consensus = Consensus.start(
-                seat,
+                raftIdentity,
                 new Consensus.Surroundings(
                         host.steady(SPEED),
                         host.random(),
@@ -205,15 +205,15 @@ public final class Manager implements Agreement, Closeable {
             Peer self = state.node(node).map(Peer::of).orElseThrow();
             var subject = new Subject(state.swarm(), node, Role.MANAGER);
             X509Certificate certificate = root.sign(request, subject, now, RootAuthority.OF_NODE, host.random());
-            Seat seat;
+            Seat raftIdentity;
             try (var files = new DiskFiles(setup.directory())) {
                 // Nodes ignore a manager whose log index is behind theirs, and the backup does not say how far they
                 // have advanced, perhaps through earlier restores. No log grows by one entry per microsecond, so the
                 // clock is ahead of every index.
                 long index = Math.max(backup.index(), TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli()));
-                seat = ForceNewCluster.begin(files, state, self, index);
+                raftIdentity = ForceNewCluster.begin(files, state, self, index);
             }
-            return begin(setup, Credentials.of(keys, certificate.getEncoded(), state.roots()), root, seat);
+            return begin(setup, Credentials.of(keys, certificate.getEncoded(), state.roots()), root, raftIdentity);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot start the manager", e);
         }
@@ -231,10 +231,11 @@ public final class Manager implements Agreement, Closeable {
     }
 
     /** Starts the manager of a node that has just been admitted or promoted. */
-    static Manager begin(Setup setup, Credentials credentials, RootAuthority root, Seat seat) throws IOException {
+    static Manager begin(Setup setup, Credentials credentials, RootAuthority root, Seat raftIdentity)
+            throws IOException {
         var files = new DiskFiles(setup.directory());
         try {
-            return new Manager(setup, files, credentials, Roots.keep(files, root), seat);
+            return new Manager(setup, files, credentials, Roots.keep(files, root), raftIdentity);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot start the manager", e);
         }
@@ -250,10 +251,10 @@ public final class Manager implements Agreement, Closeable {
     /** Restarts a manager from its files. */
     public static Manager resume(Setup setup) throws IOException {
         var files = new DiskFiles(setup.directory());
-        Seat seat = Consensus.seat(files)
+        Seat raftIdentity = Consensus.seat(files)
                 .orElseThrow(() -> new IOException(setup.directory() + " does not contain a manager's files"));
         try {
-            return new Manager(setup, files, Identity.read(files), Roots.read(files), seat);
+            return new Manager(setup, files, Identity.read(files), Roots.read(files), raftIdentity);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot start the manager", e);
         }

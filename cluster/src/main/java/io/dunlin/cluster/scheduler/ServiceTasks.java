@@ -204,9 +204,9 @@ public record ServiceTasks(
      */
     public SortedMap<String, String> in(SortedMap<String, String> settings, long nowMillis) {
         var after = new TreeMap<>(settings);
-        String before = settings.get(ServiceEntry.RUN);
-        if (before != null && !before.equals(run)) {
-            after.put(ServiceEntry.BEFORE, before);
+        String previous = settings.get(ServiceEntry.RUN);
+        if (previous != null && !previous.equals(run)) {
+            after.put(ServiceEntry.BEFORE, previous);
             after.put(CHANGED, Long.toString(nowMillis));
         }
         after.keySet().removeAll(List.of(START_FIRST, TAKEN_BACK, WENT_BACK));
