@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param json the file for JMH's JSON results, or null to write none
  * @param jvm additional arguments for the forked JVMs
  * @param benchmarks regular expressions that select benchmarks by name; if empty, all are run
- * @param helps whether to print only the help text
+ * @param showsHelp whether to print only the help text
  */
-record Arguments(Form form, @Nullable Path json, List<String> jvm, List<String> benchmarks, boolean helps) {
+record Arguments(RunLength form, @Nullable Path json, List<String> jvm, List<String> benchmarks, boolean showsHelp) {
     static final String HELP = """
             benchmarks/run [--short | --long] [--json FILE] [--jvm ARGUMENT]... [REGEX]...
             Run the JMH benchmarks of the data path. Fails if a benchmark fails or allocates unexpectedly.
@@ -30,7 +30,7 @@ record Arguments(Form form, @Nullable Path json, List<String> jvm, List<String> 
             """;
 
     /** The length of each benchmark run. Each fork is a separate JVM, because JIT compilation varies between JVMs. */
-    enum Form {
+    enum RunLength {
         /** Just long enough for JIT compilation. The error estimate is meaningless. */
         SHORT(1, 3, 200, 2, 200),
         LONG(5, 3, 1000, 5, 1000);
@@ -41,7 +41,7 @@ record Arguments(Form form, @Nullable Path json, List<String> jvm, List<String> 
         final int iterations;
         final int iterationMillis;
 
-        Form(int forks, int warmups, int warmupMillis, int iterations, int iterationMillis) {
+        RunLength(int forks, int warmups, int warmupMillis, int iterations, int iterationMillis) {
             this.forks = forks;
             this.warmups = warmups;
             this.warmupMillis = warmupMillis;
@@ -56,22 +56,22 @@ record Arguments(Form form, @Nullable Path json, List<String> jvm, List<String> 
      * @throws IllegalArgumentException if it is invalid, with a one-line message
      */
     static Arguments of(String... args) {
-        Form form = Form.SHORT;
+        RunLength form = RunLength.SHORT;
         Path json = null;
         var jvm = new ArrayList<String>();
         var benchmarks = new ArrayList<String>();
-        boolean helps = false;
+        boolean showsHelp = false;
         for (int i = 0; i < args.length; i++) {
             switch (args[i]) {
-                case "--short" -> form = Form.SHORT;
-                case "--long" -> form = Form.LONG;
+                case "--short" -> form = RunLength.SHORT;
+                case "--long" -> form = RunLength.LONG;
                 case "--json" -> json = writable(valueOf(args, i++));
                 case "--jvm" -> jvm.add(valueOf(args, i++));
-                case "--help", "-h" -> helps = true;
+                case "--help", "-h" -> showsHelp = true;
                 default -> benchmarks.add(regex(args[i]));
             }
         }
-        return new Arguments(form, json, List.copyOf(jvm), List.copyOf(benchmarks), helps);
+        return new Arguments(form, json, List.copyOf(jvm), List.copyOf(benchmarks), showsHelp);
     }
 
     private static String valueOf(String[] args, int option) {

@@ -147,8 +147,8 @@ public class IpamPools {
     }
 
     /** Returns a random index into the sample, such that {@code many} consecutive entries exist from there. */
-    int randomSlot(int many) {
-        return random.nextInt(granted.length - many + 1);
+    int randomSlot(int count) {
+        return random.nextInt(granted.length - count + 1);
     }
 
     Object release(int slot) {

@@ -24,18 +24,18 @@ import org.openjdk.jmh.runner.format.OutputFormat;
  */
 final class ResultTable implements OutputFormat {
     /** The bytes per operation up to which a benchmark counts as allocation-free. */
-    private static final double NOTHING = 0.5;
+    private static final double NEGLIGIBLE_BYTES = 0.5;
 
     /**
      * An upper bound on the bytes that JMH itself allocates per iteration. The profiler divides them among the
      * operations, of which there are few on a busy machine.
      */
-    private static final double HARNESS = 16_384;
+    private static final double HARNESS_BYTES = 16_384;
 
     private static final String ROW = "%-34s %-18s %12s %10s %10s%n";
 
     private final PrintStream out;
-    private final StringBuilder said = new StringBuilder();
+    private final StringBuilder output = new StringBuilder();
     private final List<String> allocating = new ArrayList<>();
 
     ResultTable(PrintStream out) {
@@ -44,7 +44,7 @@ final class ResultTable implements OutputFormat {
 
     /** Returns the output of JMH and the benchmark since the last table row. */
     String unfinished() {
-        return said.toString().strip();
+        return output.toString().strip();
     }
 
     /** Returns the benchmarks that allocated although they must not. */
@@ -59,7 +59,7 @@ final class ResultTable implements OutputFormat {
 
     @Override
     public void startBenchmark(BenchmarkParams params) {
-        said.setLength(0);
+        output.setLength(0);
     }
 
     @Override
@@ -83,11 +83,11 @@ final class ResultTable implements OutputFormat {
                 number(bytes, "%.1f"));
         double operations = params.getMeasurement().getTime().convertTo(TimeUnit.NANOSECONDS) / time.getScore();
         // Both tests fail if allocation was not measured (NaN).
-        boolean isNothing = bytes <= NOTHING || bytes * operations <= HARNESS;
-        if (!mayAllocate(params) && !isNothing) {
+        boolean isNegligible = bytes <= NEGLIGIBLE_BYTES || bytes * operations <= HARNESS_BYTES;
+        if (!mayAllocate(params) && !isNegligible) {
             allocating.add((shown + " " + parameters).strip());
         }
-        said.setLength(0);
+        output.setLength(0);
     }
 
     private static String number(double value, String format) {
@@ -118,12 +118,12 @@ final class ResultTable implements OutputFormat {
 
     @Override
     public void print(String text) {
-        said.append(text);
+        output.append(text);
     }
 
     @Override
     public void println(String line) {
-        said.append(line).append('\n');
+        output.append(line).append('\n');
     }
 
     @Override
@@ -131,12 +131,12 @@ final class ResultTable implements OutputFormat {
 
     @Override
     public void write(int character) {
-        said.append((char) character);
+        output.append((char) character);
     }
 
     @Override
     public void write(byte[] bytes) {
-        said.append(new String(bytes, StandardCharsets.UTF_8));
+        output.append(new String(bytes, StandardCharsets.UTF_8));
     }
 
     @Override

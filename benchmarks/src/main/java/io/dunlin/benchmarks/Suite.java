@@ -41,7 +41,7 @@ public final class Suite {
             System.err.println("benchmarks/run: " + e.getMessage());
             return BAD_ARGUMENTS;
         }
-        if (arguments.helps()) {
+        if (arguments.showsHelp()) {
             System.out.print(Arguments.HELP);
             return 0;
         }
@@ -68,7 +68,7 @@ public final class Suite {
     }
 
     private static ChainedOptionsBuilder options(Arguments arguments) {
-        Arguments.Form form = arguments.form();
+        Arguments.RunLength form = arguments.form();
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .shouldFailOnError(true)
                 .addProfiler(GCProfiler.class)

@@ -31,9 +31,9 @@ import org.openjdk.jmh.annotations.TearDown;
 public class SuperPacketBenchmark {
     private static final int SEGMENTS = 44;
     private static final int SEGMENT = 1378;
-    private static final int BEFORE = 22; // The VXLAN and Ethernet headers.
+    private static final int ENCAPSULATION = 22; // The VXLAN and Ethernet headers.
     private static final int VNI = 4096;
-    private static final int LONGEST_HEADERS = 72;
+    private static final int MAX_HEADERS = 72;
     private static final byte[] TIMESTAMPS = Frames.bytes(1, 1, 8, 10, 0, 0, 0, 1, 0, 0, 0, 2);
 
     /** The inner packet's IP version. */
@@ -66,7 +66,7 @@ public class SuperPacketBenchmark {
     private int cutBytes;
     private int cutSize;
     /** A copy of the first segment's headers, which coalescing modifies. */
-    private final byte[] head = new byte[LONGEST_HEADERS];
+    private final byte[] head = new byte[MAX_HEADERS];
 
     private GroCoalescer coalescer;
 
@@ -82,11 +82,11 @@ public class SuperPacketBenchmark {
         }
         cut = new PacketBatch(1, 65_535);
         coalescer = new GroCoalescer(cut.capacity());
-        int headers = whole.headLength(0) - BEFORE;
+        int headers = whole.headLength(0) - ENCAPSULATION;
         cutSize = headers + SEGMENT;
         for (int k = 0; k < SEGMENTS; k++) {
             int at = cut.nextStart() + cutBytes;
-            whole.memory().copyTo(cut.memory(), whole.head(0, k) + BEFORE, at, headers);
+            whole.memory().copyTo(cut.memory(), whole.head(0, k) + ENCAPSULATION, at, headers);
             whole.memory().copyTo(cut.memory(), whole.body(0, k), at + headers, SEGMENT);
             cutBytes += cutSize;
         }
@@ -110,7 +110,7 @@ public class SuperPacketBenchmark {
         whole.setChecksumPartial(index, checksumFrom, checksumFrom + 16);
         IpCheck.check(whole, index);
         Segmenter.check(whole, index);
-        Segmenter.cut(whole, index, BEFORE);
+        Segmenter.cut(whole, index, ENCAPSULATION);
         return whole.segments(index);
     }
 

@@ -126,24 +126,24 @@ public class BalancerBenchmark {
     /** Builds, validates and translates a packet to a VIP. */
     @Benchmark
     public Balancer.Verdict outbound() {
-        return outboundOf(turn(), TcpHeader.FLAG_ACK);
+        return outboundOf(nextFlow(), TcpHeader.FLAG_ACK);
     }
 
     /** Builds, validates and translates a reply from a backend. */
     @Benchmark
     public Balancer.Verdict inbound() {
-        return inboundOf(turn(), TcpHeader.FLAG_ACK);
+        return inboundOf(nextFlow(), TcpHeader.FLAG_ACK);
     }
 
     /** The baseline: a packet to an address that is not a VIP. */
     @Benchmark
     public Balancer.Verdict outboundToNoService() {
-        int n = turn();
+        int n = nextFlow();
         add(client(n), clientPort(n), CLIENT - 1 - n % services, PORT, TcpHeader.FLAG_ACK);
         return balancer.outbound(batch, index, NETWORK.value(), NOW);
     }
 
-    private int turn() {
+    private int nextFlow() {
         next = next + 1 < FLOWS ? next + 1 : 0;
         return next;
     }
@@ -152,7 +152,7 @@ public class BalancerBenchmark {
     @Benchmark
     @MayAllocate
     public ServiceTable change() {
-        int n = turn();
+        int n = nextFlow();
         ServiceTable now = table.getPlain().with(edit -> {
             Service service = edit.service(NETWORK, "service-" + n % services);
             if (service == null) {

@@ -60,7 +60,7 @@ public class FlowTableBenchmark {
             .maximumSize(FlowTable.DEFAULT_MAX_FLOWS)
             .expireAfterAccess(Duration.ofHours(2))
             .build();
-    private @Nullable FlowFetch fetch;
+    private @Nullable FlowPrefetcher fetch;
     private boolean isCaffeine;
     private int[] present;
     private int next;
@@ -99,10 +99,10 @@ public class FlowTableBenchmark {
         for (int n = 0; n < count; n++) {
             set(n);
             FlowShard shard = flows.shard(key);
-            int record = flows.begin(shard, key, SERVICE, 80, web.candidate(true, 0), TARGET, 0, services);
+            int record = flows.insert(shard, key, SERVICE, 80, web.candidate(true, 0), TARGET, 0, services);
             FlowTable.advance(shard, record, FlowState.ESTABLISHED, 0, services);
         }
-        fetch = new FlowFetch(flows, new AtomicReference<>(services));
+        fetch = new FlowPrefetcher(flows, new AtomicReference<>(services));
         if (flows.settled() != count) {
             throw new IllegalStateException(flows.settled() + " flows of " + count);
         }
@@ -163,7 +163,7 @@ public class FlowTableBenchmark {
             }
             return sum;
         }
-        FlowFetch expected = Objects.requireNonNull(fetch);
+        FlowPrefetcher expected = Objects.requireNonNull(fetch);
         for (FlowKey one : keys) {
             set(one, drawn());
             expected.add(one);

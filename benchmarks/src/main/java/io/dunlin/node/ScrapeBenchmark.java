@@ -55,7 +55,7 @@ public class ScrapeBenchmark {
         network.service(ServiceSpec.named("web").vip("10.0.255.1"));
         node.context().change(() -> {
             for (int host = 1; host <= NODES; host++) {
-                tell(host);
+                announce(host);
             }
         });
         int known = network.peers().count();
@@ -65,7 +65,7 @@ public class ScrapeBenchmark {
         exposition = new Exposition(node);
     }
 
-    private void tell(int host) {
+    private void announce(int host) {
         String owner = "host" + host;
         var at = new NodeRecord(PORT, List.of(IpAddress.parse("127.0.98." + (host + 1))));
         put(NodeRecord.TABLE, owner, at.encode(), owner);

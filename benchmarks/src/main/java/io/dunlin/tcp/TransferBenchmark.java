@@ -33,14 +33,14 @@ public class TransferBenchmark {
 
     private static final int MTU = 1450;
     private static final int SLOTS = 64;
-    private static final int ROOM = 65_535;
+    private static final int SLOT_BYTES = 65_535;
 
     @Param({"43", "1"})
     private int segments;
 
     private final byte[] data = new byte[BYTES];
-    private final Way toServer = new Way();
-    private final Way toClient = new Way();
+    private final Link toServer = new Link();
+    private final Link toClient = new Link();
     private final TcpStack client = new TcpStack(List.of(IpAddress.parse("10.0.0.1")), MTU, new Random(1), toServer);
     private final TcpStack server = new TcpStack(List.of(IpAddress.parse("10.0.0.2")), MTU, new Random(2), toClient);
     private final TcpListener listener = Objects.requireNonNull(server.listen(null, 80, 1, () -> {}));
@@ -53,9 +53,9 @@ public class TransferBenchmark {
      * The packets in transit in one direction. There are two batches, so that one can be filled while the other is
      * read.
      */
-    private final class Way implements Outlet {
-        private PacketBatch filled = new PacketBatch(SLOTS, ROOM);
-        private PacketBatch taken = new PacketBatch(SLOTS, ROOM);
+    private final class Link implements Outlet {
+        private PacketBatch filled = new PacketBatch(SLOTS, SLOT_BYTES);
+        private PacketBatch taken = new PacketBatch(SLOTS, SLOT_BYTES);
 
         @Override
         public int segments() {
@@ -99,9 +99,9 @@ public class TransferBenchmark {
 
     @TearDown
     public void close() {
-        for (Way way : List.of(toServer, toClient)) {
-            way.filled.close();
-            way.taken.close();
+        for (Link link : List.of(toServer, toClient)) {
+            link.filled.close();
+            link.taken.close();
         }
     }
 

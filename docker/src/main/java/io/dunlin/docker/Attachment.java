@@ -89,16 +89,16 @@ record Attachment(
         return new Attachment(
                 json.path("reservation").asText(),
                 json.path("network").asText(),
-                texts(json.path("addresses")).stream().map(IpAddress::parse).toList(),
+                strings(json.path("addresses")).stream().map(IpAddress::parse).toList(),
                 json.path("endpoint").asText(),
                 json.path("name").asText(),
                 json.path("sandbox").asText(),
                 json.path("device").asText(),
-                texts(json.path("services")),
+                strings(json.path("services")),
                 PortMapping.all(json.path("ports")));
     }
 
-    private static List<String> texts(JsonNode array) {
+    private static List<String> strings(JsonNode array) {
         return StreamSupport.stream(array.spliterator(), false)
                 .map(JsonNode::asText)
                 .toList();

@@ -83,28 +83,28 @@ final class Attachments {
 
     /** Closes the published ports of a container. */
     void unpublish(String endpoint) throws IOException {
-        Optional<Attachment> there = find(endpoint);
-        if (there.isPresent()) {
-            containers.publish(there.get(), List.of());
+        Optional<Attachment> existing = find(endpoint);
+        if (existing.isPresent()) {
+            containers.publish(existing.get(), List.of());
         }
     }
 
     /** Detaches an endpoint from its container. Does nothing if it is not attached. */
     void leave(String endpoint) throws IOException {
-        Optional<Attachment> there = find(endpoint);
-        if (there.isPresent()) {
-            containers.detach(there.get());
-            state.put(there.get().left());
+        Optional<Attachment> existing = find(endpoint);
+        if (existing.isPresent()) {
+            containers.detach(existing.get());
+            state.put(existing.get().left());
             state.save();
         }
     }
 
     /** Deletes an endpoint. Its addresses stay reserved until Docker releases them. */
     void delete(String endpoint) throws IOException {
-        Optional<Attachment> there = find(endpoint);
-        if (there.isPresent()) {
-            containers.detach(there.get());
-            state.put(there.get().left().endpoint(""));
+        Optional<Attachment> existing = find(endpoint);
+        if (existing.isPresent()) {
+            containers.detach(existing.get());
+            state.put(existing.get().left().endpoint(""));
             state.save();
         }
     }

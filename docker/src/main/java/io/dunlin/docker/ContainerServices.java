@@ -20,15 +20,15 @@ final class ContainerServices {
      * The maximum number of services per container, which is the limit of
      * {@link io.dunlin.node.NetworkServices#assign}.
      */
-    private static final int MOST = 9;
+    private static final int MAX_SERVICES = 9;
 
     /** The maximum number of routing mesh ports per container. One service is kept for its host-local ports. */
-    private static final int MOST_SHARED = MOST - 1;
+    private static final int MAX_MESH_PORTS = MAX_SERVICES - 1;
 
     /** The name prefix of the service for a container's host-local ports. The reservation name follows it. */
     private static final String PORTS = "ports-of-";
 
-    private final ServedNames names = new ServedNames();
+    private final AliasServices names = new AliasServices();
     private final Map<String, Serving> serving = new HashMap<>(); // keyed by reservation; guarded by this
 
     private record Serving(OverlayNetwork network, List<String> services, Map<PortMapping, OpenPort> ports) {}
@@ -37,39 +37,39 @@ final class ContainerServices {
      * Reconciles a container's services and published ports with its attachment.
      *
      * @param isMesh whether the network publishes ports on all hosts (routing mesh)
-     * @param isThere tests whether the container is still attached. It can stop at any time, and services added after
-     *     {@link #end} would never be removed
+     * @param isAttached tests whether the container is still attached. It can stop at any time, and services added after
+     *     {@link #remove} would never be removed
      */
-    synchronized void serve(OverlayNetwork network, Attachment container, boolean isMesh, BooleanSupplier isThere)
+    synchronized void serve(OverlayNetwork network, Attachment container, boolean isMesh, BooleanSupplier isAttached)
             throws IOException {
-        if (!isThere.getAsBoolean()) {
+        if (!isAttached.getAsBoolean()) {
             return;
         }
         String user = container.reservation();
         Serving before = serving.computeIfAbsent(user, _ -> new Serving(network, new ArrayList<>(), new HashMap<>()));
-        List<PortMapping> own = container.ports().stream()
+        List<PortMapping> localPorts = container.ports().stream()
                 .filter(port -> !isMesh || !MeshPorts.isShared(port))
                 .toList();
-        List<ServiceSpec> services = services(container, own);
+        List<ServiceSpec> services = services(container, localPorts);
         for (ServiceSpec service : services) {
             if (!before.services().contains(service.name())) {
                 names.use(network, service, user);
                 before.services().add(service.name());
             }
         }
-        List<String> called = services.stream().map(ServiceSpec::name).toList();
+        List<String> serviceNames = services.stream().map(ServiceSpec::name).toList();
         // skip a container without aliases, because its services may be assigned elsewhere
-        if (!called.isEmpty() || !before.services().isEmpty()) {
-            network.services().assign(container.name(), called);
+        if (!serviceNames.isEmpty() || !before.services().isEmpty()) {
+            network.services().assign(container.name(), serviceNames);
         }
-        close(before, port -> !own.contains(port));
-        for (PortMapping port : own) {
+        close(before, port -> !localPorts.contains(port));
+        for (PortMapping port : localPorts) {
             if (!before.ports().containsKey(port)) {
                 before.ports().put(port, open(network, PORTS + user, port));
             }
         }
         List<String> gone = before.services().stream()
-                .filter(service -> !called.contains(service))
+                .filter(service -> !serviceNames.contains(service))
                 .toList();
         names.release(network, gone, user);
         before.services().removeAll(gone);
@@ -78,22 +78,22 @@ final class ContainerServices {
     /**
      * Returns the services that a container should back.
      *
-     * @param own the host-local ports, which forward only to this container
+     * @param localPorts the host-local ports, which forward only to this container
      */
-    private static List<ServiceSpec> services(Attachment container, List<PortMapping> own) {
+    private static List<ServiceSpec> services(Attachment container, List<PortMapping> localPorts) {
         var services = new ArrayList<ServiceSpec>();
-        if (!own.isEmpty()) {
+        if (!localPorts.isEmpty()) {
             services.add(ServiceSpec.named(PORTS + container.reservation()).dnsRoundRobin());
         }
         container.ports().stream()
-                .filter(port -> !own.contains(port))
+                .filter(port -> !localPorts.contains(port))
                 .map(MeshPorts::service)
                 .forEach(services::add);
-        int shared = container.ports().size() - own.size();
-        if (shared > MOST_SHARED) {
+        int shared = container.ports().size() - localPorts.size();
+        if (shared > MAX_MESH_PORTS) {
             throw new IllegalArgumentException(
-                    "container " + container.name() + " publishes " + shared + " ports: the maximum is " + MOST_SHARED
-                            + " in a network with --opt mesh; other networks have no limit");
+                    "container " + container.name() + " publishes " + shared + " ports: the maximum is "
+                            + MAX_MESH_PORTS + " in a network with --opt mesh; other networks have no limit");
         }
         container.services().stream()
                 .filter(LegalName::isLegal)
@@ -101,7 +101,7 @@ final class ContainerServices {
                 .distinct()
                 .map(ServiceSpec::named)
                 .forEach(services::add);
-        return services.size() > MOST ? services.subList(0, MOST) : services;
+        return services.size() > MAX_SERVICES ? services.subList(0, MAX_SERVICES) : services;
     }
 
     private static OpenPort open(OverlayNetwork network, String service, PortMapping port) throws IOException {
@@ -112,13 +112,13 @@ final class ContainerServices {
         }
     }
 
-    private interface Choice {
+    private interface PortFilter {
         boolean isGone(PortMapping port);
     }
 
-    private static void close(Serving container, Choice choice) throws IOException {
+    private static void close(Serving container, PortFilter filter) throws IOException {
         for (PortMapping port : List.copyOf(container.ports().keySet())) {
-            if (choice.isGone(port)) {
+            if (filter.isGone(port)) {
                 OpenPort open = container.ports().remove(port);
                 if (open != null) {
                     open.close();
@@ -128,7 +128,7 @@ final class ContainerServices {
     }
 
     /** Closes the ports and releases the services of a container that is stopping. */
-    synchronized void end(String reservation) throws IOException {
+    synchronized void remove(String reservation) throws IOException {
         Serving ended = serving.remove(reservation);
         if (ended != null) {
             try {

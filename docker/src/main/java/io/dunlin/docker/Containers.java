@@ -24,17 +24,17 @@ import java.util.function.Consumer;
  */
 final class Containers {
     private static final int SHORT_ID = 8;
-    private static final int LONGEST_NAME = 63;
+    private static final int MAX_NAME_LENGTH = 63;
 
     /** Docker's name for a container's first interface. */
     private static final String FIRST_DEVICE = "eth0";
 
-    private static final Duration START = Duration.ofMinutes(2);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     private final DockerState state;
     private final DockerNetworks networks;
     private final Engine engine;
-    private final Consumer<String> lines;
+    private final Consumer<String> log;
     private final ContainerServices services;
     private final ContainerDns dns;
 
@@ -42,16 +42,16 @@ final class Containers {
     private final Map<String, Endpoint> attached = new ConcurrentHashMap<>();
 
     /** The containers whose aliases or ports could not be set up, keyed by reservation name. */
-    private final Map<String, Lack> lacking = new ConcurrentHashMap<>();
+    private final Map<String, IncompleteSetup> incomplete = new ConcurrentHashMap<>();
 
-    private record Lack(String message, Runnable again) {}
+    private record IncompleteSetup(String message, Runnable again) {}
 
-    Containers(DockerState state, DockerNetworks networks, Engine engine, ContainerDns dns, Consumer<String> lines) {
+    Containers(DockerState state, DockerNetworks networks, Engine engine, ContainerDns dns, Consumer<String> log) {
         this.dns = dns;
         this.state = state;
         this.networks = networks;
         this.engine = engine;
-        this.lines = lines;
+        this.log = log;
         this.services = new ContainerServices();
     }
 
@@ -76,7 +76,7 @@ final class Containers {
         state.put(joined);
         state.save();
         dns.join(joined.reservation(), member(joined, overlay));
-        Thread.ofVirtual().name("docker-settle").start(() -> settle(container, joined));
+        Thread.ofVirtual().name("docker-settle").start(() -> finishSetup(container, joined));
         return device;
     }
 
@@ -91,29 +91,29 @@ final class Containers {
     private String nameInNetwork(String container, Attachment created, Map<String, Engine.Attached> known)
             throws IOException {
         if (!LegalName.isLegal(container)) {
-            return distinct(container, created);
+            return uniqueName(container, created);
         }
-        Optional<Attachment> namesake = state.find(each -> each.network().equals(created.network())
+        Optional<Attachment> sameName = state.find(each -> each.network().equals(created.network())
                 && each.name().equals(container)
                 && !each.reservation().equals(created.reservation()));
-        if (namesake.isEmpty()) {
+        if (sameName.isEmpty()) {
             return container;
         }
-        if (known.containsKey(namesake.get().endpoint())) {
-            String other = distinct(container, created);
-            lines.accept("container " + container + " is named " + other
+        if (known.containsKey(sameName.get().endpoint())) {
+            String other = uniqueName(container, created);
+            log.accept("container " + container + " is named " + other
                     + " in its network: a renamed container keeps the original name until it is restarted");
             return other;
         }
-        detach(namesake.get()); // Docker removed that container without notifying the driver
-        state.put(namesake.get().left());
+        detach(sameName.get()); // Docker removed that container without notifying the driver
+        state.put(sameName.get().left());
         return container;
     }
 
     /** Returns a valid name that includes the endpoint ID, and is therefore unique. */
-    private static String distinct(String name, Attachment created) {
+    private static String uniqueName(String name, Attachment created) {
         String endpoint = shortId(created);
-        String legal = name.substring(0, Math.min(LONGEST_NAME - 1 - SHORT_ID, name.length())) + "-" + endpoint;
+        String legal = name.substring(0, Math.min(MAX_NAME_LENGTH - 1 - SHORT_ID, name.length())) + "-" + endpoint;
         return LegalName.isLegal(legal) ? legal : "container-" + endpoint;
     }
 
@@ -138,9 +138,9 @@ final class Containers {
     }
 
     /** Waits until a container has started, and then applies its aliases and records its interface name. */
-    private void settle(String container, Attachment joined) {
+    private void finishSetup(String container, Attachment joined) {
         try {
-            Engine.Container started = engine.container(container, START);
+            Engine.Container started = engine.container(container, START_TIMEOUT);
             List<String> aliases = started.aliases().getOrDefault(joined.network(), List.of());
             Endpoint endpoint = attached.get(joined.reservation());
             if (endpoint == null) {
@@ -155,17 +155,17 @@ final class Containers {
             serve(joined.reservation());
         } catch (IOException | RuntimeException e) {
             if (attached.containsKey(joined.reservation())) {
-                lacks(joined, e, () -> settle(container, joined));
+                recordIncomplete(joined, e, () -> finishSetup(container, joined));
             }
         }
     }
 
-    private void lacks(Attachment joined, Exception failure, Runnable again) {
-        var lack =
-                new Lack("container " + joined.name() + " is missing aliases or ports: " + failure.getMessage(), again);
-        Lack before = lacking.put(joined.reservation(), lack);
-        if (before == null || !before.message().equals(lack.message())) {
-            lines.accept(lack.message());
+    private void recordIncomplete(Attachment joined, Exception failure, Runnable again) {
+        var setup = new IncompleteSetup(
+                "container " + joined.name() + " is missing aliases or ports: " + failure.getMessage(), again);
+        IncompleteSetup before = incomplete.put(joined.reservation(), setup);
+        if (before == null || !before.message().equals(setup.message())) {
+            log.accept(setup.message());
         }
     }
 
@@ -173,13 +173,13 @@ final class Containers {
      * Retries incomplete container setups. They may have failed because the network's owner or the Docker daemon did
      * not respond.
      */
-    void complete() {
+    void retryIncomplete() {
         dns.retry();
-        lacking.forEach((reservation, lack) -> {
+        incomplete.forEach((reservation, setup) -> {
             if (attached.containsKey(reservation)) {
-                lack.again().run();
+                setup.again().run();
             } else {
-                lacking.remove(reservation);
+                incomplete.remove(reservation);
             }
         });
     }
@@ -187,9 +187,9 @@ final class Containers {
     /** Returns the current problems of the attached containers. */
     List<String> troubles() {
         var troubles = new ArrayList<>(dns.troubles());
-        lacking.forEach((reservation, lack) -> {
+        incomplete.forEach((reservation, setup) -> {
             if (attached.containsKey(reservation)) {
-                troubles.add(lack.message());
+                troubles.add(setup.message());
             }
         });
         return List.copyOf(troubles);
@@ -213,7 +213,7 @@ final class Containers {
                     networks.require(now.get().network()).isMesh(),
                     () -> attached.containsKey(reservation));
         }
-        lacking.remove(reservation);
+        incomplete.remove(reservation);
     }
 
     /**
@@ -233,7 +233,7 @@ final class Containers {
         dns.leave(attachment.reservation());
         if (before != null) {
             try {
-                services.end(attachment.reservation());
+                services.remove(attachment.reservation());
             } finally {
                 before.close();
             }
@@ -244,7 +244,7 @@ final class Containers {
      * Returns whether a container has lost its interface, for example because its network was recreated with different
      * settings.
      */
-    boolean isCutOff(Attachment joined) {
+    boolean hasLostInterface(Attachment joined) {
         Endpoint endpoint = attached.get(joined.reservation());
         try {
             return endpoint != null && endpoint.interfaceName().isEmpty();
@@ -258,7 +258,7 @@ final class Containers {
      *
      * @param place the endpoint from {@link #spec}, whose namespace may be identified by a process ID
      */
-    void attachAgain(Attachment joined, EndpointSpec place) throws IOException {
+    void reattach(Attachment joined, EndpointSpec place) throws IOException {
         OverlayNetwork overlay = networks.overlay(joined.network());
         attached.put(joined.reservation(), overlay.attach(place, options(joined, overlay)));
         dns.join(joined.reservation(), member(joined, overlay));
@@ -272,9 +272,9 @@ final class Containers {
         }
         long pid = place.place() instanceof EndpointSpec.Place.NamespacePid process ? process.pid() : 0;
         dns.started(joined.reservation(), pid, joined.services());
-        lines.accept("container " + joined.name() + " is reattached: " + joined.addresses());
+        log.accept("container " + joined.name() + " is reattached: " + joined.addresses());
         if (joined.device().isEmpty()) { // the node stopped before the container's setup was complete
-            Thread.ofVirtual().name("docker-settle").start(() -> settle(joined.name(), joined));
+            Thread.ofVirtual().name("docker-settle").start(() -> finishSetup(joined.name(), joined));
             return;
         }
         serveAgain(joined);
@@ -284,7 +284,7 @@ final class Containers {
         try {
             serve(joined.reservation());
         } catch (IOException | RuntimeException e) {
-            lacks(joined, e, () -> serveAgain(joined));
+            recordIncomplete(joined, e, () -> serveAgain(joined));
         }
     }
 }

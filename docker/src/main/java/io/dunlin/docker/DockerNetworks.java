@@ -21,26 +21,26 @@ final class DockerNetworks {
      * The interval between queries for a new network's name. The daemon lists a network a few milliseconds after the
      * driver has created it.
      */
-    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration NAME_POLL_INTERVAL = Duration.ofMillis(20);
 
-    private static final int LOOKS = 500;
-    private static final Duration AGAIN = Duration.ofSeconds(5);
+    private static final int MAX_NAME_POLLS = 500;
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
     private final DockerState state;
     private final Engine engine;
     private final Participation participation;
-    private final Consumer<String> lines;
+    private final Consumer<String> log;
 
     /** The networks whose routing mesh ports this node keeps open, keyed by Docker network ID. */
     private final Map<String, OverlayNetwork> mesh = new ConcurrentHashMap<>();
 
     private volatile boolean isClosed;
 
-    DockerNetworks(DockerState state, Engine engine, Participation participation, Consumer<String> lines) {
+    DockerNetworks(DockerState state, Engine engine, Participation participation, Consumer<String> log) {
         this.state = state;
         this.engine = engine;
         this.participation = participation;
-        this.lines = lines;
+        this.log = log;
     }
 
     /**
@@ -50,7 +50,7 @@ final class DockerNetworks {
      */
     void create(DockerNetwork network) throws IOException {
         Optional<DockerNetwork> other =
-                byPool(network.pool()).filter(there -> !there.id().equals(network.id()));
+                byPool(network.pool()).filter(existing -> !existing.id().equals(network.id()));
         if (other.isPresent()) {
             throw new IllegalStateException("subnet " + network.pool() + " is already used by Docker network "
                     + other.get().name() + " on this host: omit --subnet, or remove that network");
@@ -62,28 +62,28 @@ final class DockerNetworks {
             state.removeNetwork(network.id());
             throw e;
         }
-        Thread.ofVirtual().name("docker-network").start(() -> attend(network));
+        Thread.ofVirtual().name("docker-network").start(() -> keepJoined(network));
     }
 
     /**
      * Joins a network before it has containers, so that problems are reported early. A routing mesh network is rejoined
      * periodically until it is removed, because this host must open its ports even without a local container.
      */
-    private void attend(DockerNetwork network) {
-        String trouble = join(network, "");
+    private void keepJoined(DockerNetwork network) {
+        String error = join(network, "");
         while (network.isMesh() && !isClosed && state.network(network.id()).isPresent()) {
-            LockSupport.parkNanos(AGAIN.toNanos());
-            trouble = join(network, trouble);
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+            error = join(network, error);
         }
     }
 
     /**
      * Joins a network, unless it has been removed.
      *
-     * @param said the error of the previous attempt, which is not logged again
+     * @param lastError the error of the previous attempt, which is not logged again
      * @return the error of this attempt, or an empty string on success
      */
-    private String join(DockerNetwork network, String said) {
+    private String join(DockerNetwork network, String lastError) {
         try {
             awaitName(network.id());
             if (!isClosed && state.network(network.id()).isPresent()) {
@@ -91,32 +91,32 @@ final class DockerNetworks {
             }
             return "";
         } catch (IOException | RuntimeException e) {
-            String why = String.valueOf(e.getMessage());
-            if (!why.equals(said)) {
-                lines.accept("cannot join Docker network " + network.id() + " yet"
-                        + (network.isMesh() ? "" : " (will retry when its first container starts)") + ": " + why);
+            String reason = String.valueOf(e.getMessage());
+            if (!reason.equals(lastError)) {
+                log.accept("cannot join Docker network " + network.id() + " yet"
+                        + (network.isMesh() ? "" : " (will retry when its first container starts)") + ": " + reason);
             }
-            return why;
+            return reason;
         }
     }
 
     /** Waits, for a limited time, until the daemon can report the name of a network whose name is still unknown. */
     private void awaitName(String id) throws IOException {
-        for (int i = 0; i < LOOKS; i++) {
+        for (int i = 0; i < MAX_NAME_POLLS; i++) {
             boolean isNameless = state.network(id)
                     .filter(network -> network.name().isEmpty())
                     .isPresent();
             if (!isNameless || engine.network(id).isPresent()) {
                 return;
             }
-            LockSupport.parkNanos(PAUSE.toNanos());
+            LockSupport.parkNanos(NAME_POLL_INTERVAL.toNanos());
         }
     }
 
     /** Rejoins the networks that existed before the node started. Does not block. */
     void restore() {
         state.networks()
-                .forEach(network -> Thread.ofVirtual().name("docker-network").start(() -> attend(network)));
+                .forEach(network -> Thread.ofVirtual().name("docker-network").start(() -> keepJoined(network)));
     }
 
     Optional<DockerNetwork> byPool(String pool) {
@@ -172,19 +172,19 @@ final class DockerNetworks {
         spec = subnet.isPresent() ? spec.subnet(subnet.get().toString()) : spec;
         spec = network.isEncrypted() ? spec.encrypted() : spec;
         OverlayNetwork joined = participation.join(network.isInternal() ? spec.internal() : spec);
-        NetworkSpec there = joined.spec();
-        if (subnet.isPresent() && !there.subnets().contains(subnet.get())
-                || network.isEncrypted() && !there.isEncrypted()
-                || network.isInternal() && !there.isInternal()) {
+        NetworkSpec existing = joined.spec();
+        if (subnet.isPresent() && !existing.subnets().contains(subnet.get())
+                || network.isEncrypted() && !existing.isEncrypted()
+                || network.isInternal() && !existing.isInternal()) {
             throw new IllegalStateException(
                     "network \"" + network.name() + "\" of this cluster has "
-                            + there.subnets() + (there.isEncrypted() ? ", encrypted" : ", not encrypted")
-                            + (there.isInternal() ? ", internal" : ", not internal")
+                            + existing.subnets() + (existing.isEncrypted() ? ", encrypted" : ", not encrypted")
+                            + (existing.isInternal() ? ", internal" : ", not internal")
                             + ", but the Docker network of that name has different settings: recreate it without --subnet, --internal and --opt encrypted, or under another name");
         }
         // the network is new, or was recreated with different settings
         if (network.isMesh() && !joined.equals(mesh.put(id, joined))) {
-            MeshPorts.keep(joined, () -> !isClosed && joined.equals(mesh.get(id)), lines);
+            MeshPorts.start(joined, () -> !isClosed && joined.equals(mesh.get(id)), log);
         }
         return joined;
     }
@@ -202,7 +202,7 @@ final class DockerNetworks {
         DockerNetwork named = network.named(name);
         state.put(named);
         state.save();
-        lines.accept("Docker network " + name + " is mapped to the overlay network of the same name");
+        log.accept("Docker network " + name + " is mapped to the overlay network of the same name");
         return named;
     }
 }

@@ -30,12 +30,12 @@ public final class DockerPlugin implements AutoCloseable {
     private final IpamDriver ipam;
     private final PluginServer server;
     private final DockerNetworks networks;
-    private final ReturningContainers returning;
+    private final ContainerRestorer restorer;
     private final Containers containers;
     private final ContainerDns dns;
-    private final Tidying tidying;
+    private final OrphanCleaner cleaner;
     private final DockerState state;
-    private final Consumer<String> lines;
+    private final Consumer<String> log;
 
     /**
      * Starts listening for requests from the Docker daemon, which need not be running yet.
@@ -56,27 +56,27 @@ public final class DockerPlugin implements AutoCloseable {
     private DockerPlugin(
             Participation participation, Path run, Path file, RandomGenerator random, Consumer<String> lines)
             throws IOException {
-        this.lines = lines;
+        this.log = lines;
         this.state = new DockerState(file);
         var engine = new Engine(new EngineClient(run.resolve("docker.sock")));
         this.networks = new DockerNetworks(state, engine, participation, lines);
         var forwarding = new DockerForwarding(engine, Path.of("/etc/resolv.conf"));
         this.dns = new ContainerDns(System::nanoTime, forwarding::bypassesNode, lines);
         this.containers = new Containers(state, networks, engine, dns, lines);
-        this.returning = new ReturningContainers(state, networks, containers, engine, lines);
+        this.restorer = new ContainerRestorer(state, networks, containers, engine, lines);
         var attachments = new Attachments(state, networks, containers, random);
-        this.tidying = new Tidying(state, networks, attachments, returning, engine, lines);
+        this.cleaner = new OrphanCleaner(state, networks, attachments, restorer, engine, lines);
         this.network = new NetworkDriver(networks, attachments);
         this.ipam = new IpamDriver(networks, attachments, random);
         Path socket = run.resolve("docker/plugins/dunlin.sock");
-        this.server = new PluginServer(socket, this::answer, random);
+        this.server = new PluginServer(socket, this::handle, random);
         lines.accept("Docker driver dunlin is listening at " + socket);
         networks.restore();
-        returning.start();
-        tidying.start();
+        restorer.start();
+        cleaner.start();
     }
 
-    private Optional<ObjectNode> answer(String call, JsonNode request) throws IOException {
+    private Optional<ObjectNode> handle(String call, JsonNode request) throws IOException {
         if (call.equals("Plugin.Activate")) {
             ObjectNode drivers = JsonNodeFactory.instance.objectNode();
             drivers.putArray("Implements").add("NetworkDriver").add("IpamDriver");
@@ -85,7 +85,7 @@ public final class DockerPlugin implements AutoCloseable {
         if (call.startsWith(NETWORK)) {
             return network.answer(call.substring(NETWORK.length()), request);
         }
-        return call.startsWith(IPAM) ? ipam.answer(call.substring(IPAM.length()), request) : Optional.empty();
+        return call.startsWith(IPAM) ? ipam.handle(call.substring(IPAM.length()), request) : Optional.empty();
     }
 
     /**
@@ -93,21 +93,21 @@ public final class DockerPlugin implements AutoCloseable {
      * its problem does. Thread-safe; does not block.
      */
     public List<String> troubles() {
-        return Stream.concat(containers.troubles().stream(), tidying.trouble().stream())
+        return Stream.concat(containers.troubles().stream(), cleaner.lastError().stream())
                 .toList();
     }
 
     @Override
     public void close() {
-        tidying.close();
-        returning.close();
+        cleaner.close();
+        restorer.close();
         dns.close();
         networks.close();
         state.close();
         try {
             server.close();
         } catch (IOException e) { // the socket file remains, and is replaced on the next start
-            lines.accept("cannot clean up the Docker driver: " + e.getMessage());
+            log.accept("cannot clean up the Docker driver: " + e.getMessage());
         }
     }
 }

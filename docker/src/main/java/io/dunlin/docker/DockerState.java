@@ -25,8 +25,8 @@ final class DockerState {
     /** The version of the file format. Later releases also read earlier versions. */
     private static final int VERSION = 1;
 
-    private static final int LONGEST = 1 << 24;
-    private static final String WITHOUT_IT = "delete it and recreate the Docker networks";
+    private static final int MAX_FILE_SIZE = 1 << 24;
+    private static final String REMEDY = "delete it and recreate the Docker networks";
 
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -47,14 +47,14 @@ final class DockerState {
         if (directory != null) {
             Files.createDirectories(directory);
         }
-        this.file = new PrivateFile(path, LONGEST);
+        this.file = new PrivateFile(path, MAX_FILE_SIZE);
         try {
-            Optional<byte[]> kept = file.read();
-            if (kept.isPresent()) {
-                read(JSON.readTree(kept.get()));
+            Optional<byte[]> stored = file.read();
+            if (stored.isPresent()) {
+                read(JSON.readTree(stored.get()));
             }
         } catch (JacksonException | IllegalArgumentException e) {
-            throw new IOException(path + " is damaged: " + WITHOUT_IT + ": " + e.getMessage(), e);
+            throw new IOException(path + " is damaged: " + REMEDY + ": " + e.getMessage(), e);
         } catch (IOException e) {
             throw new IOException(path + ": " + e.getMessage(), e);
         }
@@ -64,7 +64,7 @@ final class DockerState {
         int version = json.path("version").asInt();
         if (version < 1 || version > VERSION) {
             throw new IOException("unsupported format version " + version + " (this release reads up to " + VERSION
-                    + "): run a newer release, or " + WITHOUT_IT);
+                    + "): run a newer release, or " + REMEDY);
         }
         json.path("networks").forEach(each -> put(DockerNetwork.of(each)));
         json.path("attachments").forEach(each -> put(Attachment.of(each)));
@@ -80,7 +80,7 @@ final class DockerState {
 
     /** Updates an attachment, if it still exists. */
     synchronized void change(String reservation, UnaryOperator<Attachment> step) {
-        attachments.computeIfPresent(reservation, (_, there) -> step.apply(there));
+        attachments.computeIfPresent(reservation, (_, existing) -> step.apply(existing));
     }
 
     synchronized void removeNetwork(String id) {
@@ -103,8 +103,8 @@ final class DockerState {
         return List.copyOf(attachments.values());
     }
 
-    synchronized Optional<Attachment> find(Predicate<Attachment> wanted) {
-        return attachments.values().stream().filter(wanted).findFirst();
+    synchronized Optional<Attachment> find(Predicate<Attachment> filter) {
+        return attachments.values().stream().filter(filter).findFirst();
     }
 
     /** Stops writing the file, so that it is preserved for the next start of the node. */
@@ -124,8 +124,8 @@ final class DockerState {
         ArrayNode all = json.putArray("networks");
         networks.values().forEach(each -> all.add(each.toJson()));
         ArrayNode joined = json.putArray("attachments");
-        Collection<Attachment> some = attachments.values();
-        some.stream().filter(Attachment::isJoined).forEach(each -> joined.add(each.toJson()));
+        Collection<Attachment> values = attachments.values();
+        values.stream().filter(Attachment::isJoined).forEach(each -> joined.add(each.toJson()));
         file.write(JSON.writeValueAsBytes(json));
     }
 }

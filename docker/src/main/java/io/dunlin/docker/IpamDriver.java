@@ -32,7 +32,7 @@ final class IpamDriver {
      *
      * @return the response, or empty if the method is unknown
      */
-    Optional<ObjectNode> answer(String call, JsonNode request) throws IOException {
+    Optional<ObjectNode> handle(String call, JsonNode request) throws IOException {
         return switch (call) {
             case "GetCapabilities" -> Optional.of(object().put("RequiresMACAddress", false));
             case "GetDefaultAddressSpaces" ->
@@ -69,9 +69,9 @@ final class IpamDriver {
         }
         String subnet = request.path("Pool").asText();
         AddressPool pool = subnet.isEmpty() ? AddressPool.any(random) : AddressPool.of(Cidr.parse(subnet));
-        ObjectNode answer = object().put("PoolID", pool.id()).put("Pool", pool.text());
-        answer.putObject("Data").put(GATEWAY, pool.gateway());
-        return answer;
+        ObjectNode handle = object().put("PoolID", pool.id()).put("Pool", pool.text());
+        handle.putObject("Data").put(GATEWAY, pool.gateway());
+        return handle;
     }
 
     private ObjectNode requestAddress(JsonNode request) throws IOException {

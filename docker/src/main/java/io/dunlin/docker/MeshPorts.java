@@ -28,28 +28,28 @@ final class MeshPorts {
     private static final Pattern NAME = Pattern.compile("published-(\\d{1,5})-(tcp|udp)");
 
     /** The interval between attempts to open a port, which another program may release in the meantime. */
-    private static final long AGAIN_SECONDS = 5;
+    private static final long RETRY_SECONDS = 5;
 
     private final OverlayNetwork network;
     private final BooleanSupplier isWanted;
-    private final Consumer<String> lines;
-    private final Semaphore news = new Semaphore(1);
+    private final Consumer<String> log;
+    private final Semaphore changes = new Semaphore(1);
     private final Map<String, OpenPort> open = new HashMap<>(); // confined to the reconciler thread
     // last error per service; confined to the reconciler thread
-    private final Map<String, String> said = new HashMap<>();
+    private final Map<String, String> lastErrors = new HashMap<>();
 
-    private MeshPorts(OverlayNetwork network, BooleanSupplier isWanted, Consumer<String> lines) {
+    private MeshPorts(OverlayNetwork network, BooleanSupplier isWanted, Consumer<String> log) {
         this.network = network;
         this.isWanted = isWanted;
-        this.lines = lines;
+        this.log = log;
     }
 
     /** Starts a thread that keeps a network's published ports open while {@code isWanted} returns true. */
-    static void keep(OverlayNetwork network, BooleanSupplier isWanted, Consumer<String> lines) {
-        var ports = new MeshPorts(network, isWanted, lines);
+    static void start(OverlayNetwork network, BooleanSupplier isWanted, Consumer<String> log) {
+        var ports = new MeshPorts(network, isWanted, log);
         AutoCloseable watch = network.services().watch((name, _) -> {
             if (NAME.matcher(name).matches()) {
-                ports.news.release();
+                ports.changes.release();
             }
         });
         Thread.ofVirtual().name("docker-mesh").start(() -> ports.run(watch));
@@ -78,33 +78,33 @@ final class MeshPorts {
     private void run(AutoCloseable watch) {
         try (watch) {
             while (isWanted.getAsBoolean()) {
-                revise();
-                boolean hasNews = news.tryAcquire(AGAIN_SECONDS, TimeUnit.SECONDS);
-                if (hasNews) {
-                    news.drainPermits();
+                reconcile();
+                boolean hasChanges = changes.tryAcquire(RETRY_SECONDS, TimeUnit.SECONDS);
+                if (hasChanges) {
+                    changes.drainPermits();
                 }
             }
             Set.copyOf(open.keySet()).forEach(this::close);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            lines.accept("the published ports of network " + network.spec().name() + " will not be updated: "
+            log.accept("the published ports of network " + network.spec().name() + " will not be updated: "
                     + e.getMessage());
         }
     }
 
-    private void revise() {
-        var wanted = new HashMap<String, PublishedPort>();
+    private void reconcile() {
+        var desired = new HashMap<String, PublishedPort>();
         for (ServiceStatus service : network.services().all()) {
-            portOf(service.spec()).ifPresent(port -> wanted.put(service.spec().name(), port));
+            portOf(service.spec()).ifPresent(port -> desired.put(service.spec().name(), port));
         }
         Map.copyOf(open).forEach((service, port) -> {
-            boolean isRight = port.port().equals(wanted.get(service)); // the target port may have changed
-            if (!isRight || port.trouble().isPresent()) {
+            boolean isCurrent = port.port().equals(desired.get(service)); // the target port may have changed
+            if (!isCurrent || port.trouble().isPresent()) {
                 close(service);
             }
         });
-        wanted.forEach((service, port) -> {
+        desired.forEach((service, port) -> {
             if (!open.containsKey(service)) {
                 open(service, port);
             }
@@ -128,11 +128,11 @@ final class MeshPorts {
     private void open(String service, PublishedPort port) {
         try {
             open.put(service, network.ports().open(service, port));
-            said.remove(service);
+            lastErrors.remove(service);
         } catch (IOException | RuntimeException e) {
-            String why = String.valueOf(e.getMessage());
-            if (!why.equals(said.put(service, why))) {
-                lines.accept("cannot open port " + port.published() + " yet: " + why);
+            String reason = String.valueOf(e.getMessage());
+            if (!reason.equals(lastErrors.put(service, reason))) {
+                log.accept("cannot open port " + port.published() + " yet: " + reason);
             }
         }
     }
@@ -144,7 +144,7 @@ final class MeshPorts {
                 port.close();
             }
         } catch (IOException e) {
-            lines.accept("cannot close the port of " + service + ": " + e.getMessage());
+            log.accept("cannot close the port of " + service + ": " + e.getMessage());
         }
     }
 }

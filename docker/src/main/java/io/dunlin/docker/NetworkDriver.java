@@ -14,7 +14,7 @@ final class NetworkDriver {
     private static final String GENERIC = "com.docker.network.generic";
     private static final String PORTS = "com.docker.network.portmap";
     private static final String INTERNAL = "com.docker.network.internal";
-    private static final String WITH_POOLS =
+    private static final String IPAM_HINT =
             ": create the network with --ipam-driver dunlin, or in a Compose file with \"ipam: {driver: dunlin}\"";
 
     private final DockerNetworks networks;
@@ -76,7 +76,7 @@ final class NetworkDriver {
     private void create(String id, JsonNode request) throws IOException {
         JsonNode ipv4 = request.path("IPv4Data").path(0);
         if (!ipv4.path("AddressSpace").asText().equals(AddressPool.SPACE)) {
-            throw new IllegalArgumentException("Docker would allocate the same addresses on every host" + WITH_POOLS);
+            throw new IllegalArgumentException("Docker would allocate the same addresses on every host" + IPAM_HINT);
         }
         JsonNode options = request.path("Options");
         JsonNode given = options.path(GENERIC);
@@ -85,9 +85,9 @@ final class NetworkDriver {
                 AddressPool.of(ipv4.path("Pool").asText(), ipv4.path("Gateway").asText())
                         .id(),
                 given.path("name").asText(),
-                isGiven(given, "encrypted"),
-                options.path(INTERNAL).asBoolean() || isGiven(given, "internal"),
-                isGiven(given, "mesh"),
+                isEnabled(given, "encrypted"),
+                options.path(INTERNAL).asBoolean() || isEnabled(given, "internal"),
+                isEnabled(given, "mesh"),
                 given.path("mtu").asInt()));
     }
 
@@ -95,16 +95,16 @@ final class NetworkDriver {
      * Returns whether a boolean option is enabled. An option without a value, such as {@code --opt mesh}, arrives as an
      * empty string.
      */
-    private static boolean isGiven(JsonNode options, String name) {
+    private static boolean isEnabled(JsonNode options, String name) {
         return options.has(name) && !options.path(name).asText().equals("false");
     }
 
-    private ObjectNode createEndpoint(String network, String endpoint, JsonNode asked) throws IOException {
-        if (!asked.path("MacAddress").asText().isEmpty()) {
+    private ObjectNode createEndpoint(String network, String endpoint, JsonNode requested) throws IOException {
+        if (!requested.path("MacAddress").asText().isEmpty()) {
             throw new IllegalArgumentException(
                     "containers have no MAC address in an overlay network, which carries only IP: omit --mac-address");
         }
-        String address = asked.path("Address").asText();
+        String address = requested.path("Address").asText();
         IpAddress given = IpAddress.parse(address.split("/", 2)[0]);
         Attachment created = attachments.create(network, endpoint, given);
         OverlayNetwork overlay = networks.overlay(network);

@@ -22,11 +22,11 @@ import java.util.random.RandomGenerator;
  */
 final class PluginServer implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
-    private static final int MOST_CONNECTIONS = 64;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final int MAX_CONNECTIONS = 64;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** The maximum request size in bytes, enough for a container with a thousand published ports and its labels. */
-    private static final int LONGEST_REQUEST = 1 << 18;
+    private static final int MAX_REQUEST_SIZE = 1 << 18;
 
     private static final SocketFile.Purpose PURPOSE = new SocketFile.Purpose(
             "plugin socket", "\"docker\" in the configuration file", "a different Docker runtime directory");
@@ -35,7 +35,7 @@ final class PluginServer implements AutoCloseable {
 
     /** Handles plugin requests. */
     @FunctionalInterface
-    interface Calls {
+    interface RequestHandler {
         /**
          * Handles a request.
          *
@@ -45,19 +45,19 @@ final class PluginServer implements AutoCloseable {
         Optional<ObjectNode> answer(String name, JsonNode request) throws IOException;
     }
 
-    PluginServer(Path socket, Calls calls, RandomGenerator random) throws IOException {
+    PluginServer(Path socket, RequestHandler handler, RandomGenerator random) throws IOException {
         this.server = LocalServer.start(
                 "docker",
                 socket,
                 PURPOSE,
                 random,
-                MOST_CONNECTIONS,
-                PATIENCE,
-                (server, connection) -> serve(server, connection, calls));
+                MAX_CONNECTIONS,
+                TIMEOUT,
+                (server, connection) -> serve(server, connection, handler));
     }
 
-    private static void serve(LocalServer server, SocketChannel connection, Calls calls) throws IOException {
-        try (var lines = new LineChannel(connection, LONGEST_REQUEST)) {
+    private static void serve(LocalServer server, SocketChannel connection, RequestHandler handler) throws IOException {
+        try (var lines = new LineChannel(connection, MAX_REQUEST_SIZE)) {
             Optional<String> first = server.within(connection, lines::read);
             if (first.isEmpty()) {
                 return;
@@ -65,8 +65,8 @@ final class PluginServer implements AutoCloseable {
             String answer;
             try {
                 HttpRequest request =
-                        server.within(connection, () -> HttpRequest.read(first.get(), lines, LONGEST_REQUEST));
-                answer = answer(request, calls);
+                        server.within(connection, () -> HttpRequest.read(first.get(), lines, MAX_REQUEST_SIZE));
+                answer = answer(request, handler);
             } catch (IllegalArgumentException e) { // malformed HTTP request
                 answer = answer("400 Bad Request", error(e));
             }
@@ -78,10 +78,10 @@ final class PluginServer implements AutoCloseable {
         }
     }
 
-    private static String answer(HttpRequest request, Calls calls) {
+    private static String answer(HttpRequest request, RequestHandler handler) {
         try {
             JsonNode body = request.body().isBlank() ? JSON.createObjectNode() : JSON.readTree(request.body());
-            return calls.answer(request.target().substring(1), body)
+            return handler.answer(request.target().substring(1), body)
                     .map(answer -> answer("200 OK", answer))
                     .orElseGet(() -> answer(
                             "404 Not Found", JSON.createObjectNode().put("Err", "no such call: " + request.target())));

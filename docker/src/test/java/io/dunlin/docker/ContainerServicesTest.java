@@ -45,11 +45,11 @@ class ContainerServicesTest {
     }
 
     @Test
-    void goWithTheirContainerAndDoNotComeAfterIt() throws IOException {
+    void servicesAreRemovedWithTheirContainerAndNotRecreated() throws IOException {
         services.serve(network, web, false, () -> true);
         assertThat(known()).containsExactly("shop");
 
-        services.end("r1");
+        services.remove("r1");
         services.serve(network, web, false, () -> false); // its aliases were looked up while it was stopping
         assertThat(known()).isEmpty();
     }
@@ -59,7 +59,7 @@ class ContainerServicesTest {
     }
 
     @Test
-    void aMeshSharesWhatServicesCanHaveAndRefusesTheRest() throws IOException {
+    void meshPublishesSupportedPortsAndRejectsInvalidOnes() throws IOException {
         services.serve(network, web.ports(List.of(port(IpProtocol.UDP, 5353))), true, () -> true);
         assertThat(known()).containsExactlyInAnyOrder("shop", "published-5353-udp");
 

@@ -37,7 +37,7 @@ class DockerAddressesTest {
     private DockerState state;
     private DockerNetworks networks;
     private Attachments attachments;
-    private Tidying tidying;
+    private OrphanCleaner tidying;
 
     @BeforeEach
     void start() throws IOException {
@@ -54,8 +54,8 @@ class DockerAddressesTest {
         var containers =
                 new Containers(state, networks, engine, new ContainerDns(() -> 0, _ -> true, lines::add), lines::add);
         attachments = new Attachments(state, networks, containers, new Random(1));
-        var returning = new ReturningContainers(state, networks, containers, engine, lines::add);
-        tidying = new Tidying(state, networks, attachments, returning, engine, lines::add);
+        var returning = new ContainerRestorer(state, networks, containers, engine, lines::add);
+        tidying = new OrphanCleaner(state, networks, attachments, returning, engine, lines::add);
         networks.create(new DockerNetwork(ID, "10.5.0.0/29", "", false, false, false, 0));
     }
 
@@ -81,7 +81,7 @@ class DockerAddressesTest {
     }
 
     @Test
-    void nobodyGetsAnothersUntilItIsGivenBack() throws IOException {
+    void addressIsNotReusedUntilReleased() throws IOException {
         var all = new ArrayList<IpAddress>();
         for (int i = 0; i < 5; i++) { // a /29 without its network, gateway and broadcast addresses
             all.add(reserve());
@@ -95,7 +95,7 @@ class DockerAddressesTest {
     }
 
     @Test
-    void aFullDiskKeepsNeitherAddressesNorSubnets() throws IOException {
+    void fullDiskLeaksNeitherAddressesNorSubnets() throws IOException {
         var all = new ArrayList<IpAddress>();
         for (int i = 0; i < 5; i++) {
             all.add(reserve());
@@ -125,20 +125,20 @@ class DockerAddressesTest {
     }
 
     @Test
-    void whatDockerForgotIsFreeAfterTwoLooks() throws IOException {
+    void leakedResourcesAreReleasedAfterTwoCleanupRuns() throws IOException {
         IpAddress used = reserve();
         attachments.create(ID, "e1", used);
         know("\"c1\":{\"Name\":\"web\",\"EndpointID\":\"e1\"}");
         reserve();
 
-        tidying.look();
+        tidying.reconcile();
         assertThat(state.attachments()).hasSize(2);
-        tidying.look();
+        tidying.reconcile();
         assertThat(state.attachments()).extracting(Attachment::endpoint).containsExactly("e1");
 
         daemon.answers.clear();
-        tidying.look();
-        tidying.look();
+        tidying.reconcile();
+        tidying.reconcile();
         assertThat(state.attachments()).isEmpty();
         assertThat(state.networks()).isEmpty();
     }
@@ -146,18 +146,18 @@ class DockerAddressesTest {
     @Test
     void aFailingCleanupIsReportedButAStoppedDaemonIsNot() throws IOException {
         daemon.answers.put("/networks/" + ID, "not JSON");
-        tidying.look();
-        tidying.look();
-        assertThat(tidying.trouble().orElseThrow()).startsWith("cleanup of Docker's networks: ");
-        assertThat(lines).containsOnlyOnce(tidying.trouble().orElseThrow());
+        tidying.reconcile();
+        tidying.reconcile();
+        assertThat(tidying.lastError().orElseThrow()).startsWith("cleanup of Docker's networks: ");
+        assertThat(lines).containsOnlyOnce(tidying.lastError().orElseThrow());
 
         daemon.close();
-        tidying.look();
-        assertThat(tidying.trouble()).isEmpty();
+        tidying.reconcile();
+        assertThat(tidying.lastError()).isEmpty();
     }
 
     @Test
-    void aNetworkThatIsNotInternalIsNoInternalOneOfDockers() {
+    void internalDockerNetworkRequiresAnInternalOverlay() {
         node.network(NetworkSpec.named("open").subnet("10.8.0.0/29"));
         state.put(new DockerNetwork("i1", "0.0.0.9", "open", false, true, false, 0));
 
@@ -165,7 +165,7 @@ class DockerAddressesTest {
     }
 
     @Test
-    void aHostHasThePortsOfAMeshAgainBeforeDockersDaemonIsThere() throws IOException {
+    void meshNetworkIsRestoredBeforeTheDaemonIsUp() throws IOException {
         daemon.close();
         state.put(new DockerNetwork("m1", "10.7.0.0/29", "meshed", false, false, true, 0));
 

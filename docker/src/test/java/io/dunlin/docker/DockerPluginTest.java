@@ -100,7 +100,7 @@ class DockerPluginTest {
     }
 
     @Test
-    void aSocketIsItsOwnersAloneAndALivingOneStays() throws IOException {
+    void socketIsOwnerOnlyAndALiveOneIsNotReplaced() throws IOException {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(socket())))
                 .isEqualTo("rw-------");
         assertThatThrownBy(this::open).hasMessageContaining("a running node listens on the plugin socket " + socket());
@@ -108,7 +108,7 @@ class DockerPluginTest {
     }
 
     @Test
-    void refusesWhatItCannotReadAndGoesOn() throws IOException {
+    void rejectsMalformedRequestsAndKeepsServing() throws IOException {
         assertThat(say("POST /NetworkDriver.Join HTTP/1.1\r\nContent-Length: 3\r\n\r\n{\"a"))
                 .startsWith("HTTP/1.1 400 ");
         assertThat(say("POST /NetworkDriver.Join HTTP/1.1\r\nContent-Length: 999999999\r\n\r\n"))
@@ -136,7 +136,7 @@ class DockerPluginTest {
     }
 
     @Test
-    void aSubnetThatAPersonGaveIsTheNetworks() throws IOException {
+    void userSpecifiedSubnetIsUsedForTheNetwork() throws IOException {
         JsonNode pool = call("IpamDriver.RequestPool", "{\"Pool\":\"10.5.0.0/24\"}");
         assertThat(pool.path("Pool").asText()).isEqualTo("10.5.0.0/24");
         assertThat(pool.path("Data").path("com.docker.network.gateway").asText())
@@ -177,7 +177,7 @@ class DockerPluginTest {
     }
 
     @Test
-    void saysWhatToLeaveOut() throws IOException {
+    void errorsNameTheUnsupportedOption() throws IOException {
         assertThat(create("LocalDefault", "172.18.0.0/16", "172.18.0.1/16")
                         .path("Err")
                         .asText())
@@ -203,7 +203,7 @@ class DockerPluginTest {
     }
 
     @Test
-    void knowsItsNetworksAfterARestartAndRefusesALaterFile() throws IOException {
+    void restoresItsNetworksAndRejectsANewerStateFile() throws IOException {
         create("dunlin", "10.5.0.0/24", "10.5.0.1/24");
         plugin.close();
         plugin = open();

@@ -52,7 +52,7 @@ class EngineTest {
     }
 
     @Test
-    void leavesOutTheShortIdAloneAndKeepsAnAliasThatTheIdBeginsWith(@TempDir Path run) throws IOException {
+    void omitsOnlyTheShortIdAndKeepsAnAliasThatIsAPrefixOfIt(@TempDir Path run) throws IOException {
         try (var daemon = new FakeDaemon(run)) {
             daemon.answers.put(
                     "/containers/web/json",

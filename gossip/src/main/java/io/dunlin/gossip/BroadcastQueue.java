@@ -23,9 +23,9 @@ final class BroadcastQueue {
      */
     static final int MAX_QUEUED = 1 << 14;
     /** The number of oversized updates that are skipped in favor of smaller ones before a packet is considered full. */
-    private static final int MISFITS = 8;
+    private static final int MAX_SKIPPED = 8;
 
-    private static final int SWEEP_AT = 64;
+    private static final int SWEEP_THRESHOLD = 64;
 
     private final Map<String, Broadcast> byMember = new HashMap<>();
     /**
@@ -63,14 +63,14 @@ final class BroadcastQueue {
 
     /** Queues an update about another member. Returns false if the queue was full and another update was dropped. */
     boolean add(String member, byte[] message) {
-        var news = new Broadcast(member, message, null);
-        Broadcast before = byMember.put(member, news);
+        var broadcast = new Broadcast(member, message, null);
+        Broadcast before = byMember.put(member, broadcast);
         if (before != null) {
             before.replaced = true;
             replaced++;
             sweep();
         }
-        tier(0).addLast(news);
+        tier(0).addLast(broadcast);
         if (byMember.size() <= MAX_QUEUED) {
             return true;
         }
@@ -95,15 +95,15 @@ final class BroadcastQueue {
      *
      * @param overhead the framing bytes added to each message
      * @param space the free space in the packet, in bytes
-     * @param pieces the maximum number of messages to take
+     * @param maxMessages the maximum number of messages to take
      * @param limit the number of times each update is transmitted
      * @param out receives each message
      * @return the remaining free space, in bytes
      */
-    int take(int overhead, int space, int pieces, int limit, Consumer<byte[]> out) {
+    int take(int overhead, int space, int maxMessages, int limit, Consumer<byte[]> out) {
         int left = space;
         Broadcast mine = own;
-        if (mine != null && pieces > 0 && mine.message.length + overhead <= left) {
+        if (mine != null && maxMessages > 0 && mine.message.length + overhead <= left) {
             left -= mine.message.length + overhead;
             out.accept(mine.message);
             if (++mine.sent >= limit) {
@@ -115,11 +115,11 @@ final class BroadcastQueue {
             return left;
         }
         var taken = new ArrayList<Broadcast>();
-        int misfits = 0;
-        for (int sent = 0; sent < tiers.size() && misfits < MISFITS; sent++) {
+        int skipped = 0;
+        for (int sent = 0; sent < tiers.size() && skipped < MAX_SKIPPED; sent++) {
             var passed = new ArrayDeque<Broadcast>();
             ArrayDeque<Broadcast> tier = tiers.get(sent);
-            while (misfits < MISFITS && taken.size() < pieces - 1) {
+            while (skipped < MAX_SKIPPED && taken.size() < maxMessages - 1) {
                 Broadcast next = tier.pollLast();
                 if (next == null) {
                     break;
@@ -134,17 +134,17 @@ final class BroadcastQueue {
                     out.accept(next.message);
                     taken.add(next);
                 } else {
-                    misfits++;
+                    skipped++;
                     passed.addFirst(next);
                 }
             }
             tier.addAll(passed);
         }
-        for (Broadcast news : taken) {
-            if (++news.sent < limit) {
-                tier(news.sent).addLast(news);
+        for (Broadcast broadcast : taken) {
+            if (++broadcast.sent < limit) {
+                tier(broadcast.sent).addLast(broadcast);
             } else {
-                byMember.remove(news.member);
+                byMember.remove(broadcast.member);
             }
         }
         return left;
@@ -155,8 +155,8 @@ final class BroadcastQueue {
      * a tier for a long time.
      */
     private void sweep() {
-        if (replaced > byMember.size() + SWEEP_AT) {
-            tiers.forEach(tier -> tier.removeIf(news -> news.replaced));
+        if (replaced > byMember.size() + SWEEP_THRESHOLD) {
+            tiers.forEach(tier -> tier.removeIf(broadcast -> broadcast.replaced));
             replaced = 0;
         }
     }

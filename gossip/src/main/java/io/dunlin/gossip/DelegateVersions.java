@@ -23,18 +23,18 @@ final class DelegateVersions {
 
     private DelegateVersions() {}
 
-    static boolean takesAny(Versions versions) {
+    static boolean acceptsAny(Versions versions) {
         return versions.delegateMin() == 0 && versions.delegateMax() >= ANY_AND_TABLES;
     }
 
-    static boolean readsTables(Versions versions) {
+    static boolean supportsTables(Versions versions) {
         return versions.delegateMin() == 0 && versions.delegateMax() == ANY_AND_TABLES;
     }
 
     /**
      * Returns the version closest to {@code spoken} that all alive members support, or {@code spoken} if there is none.
      */
-    static int common(int spoken, List<NodeState> ours, List<NodeState> theirs) {
+    static int common(int current, List<NodeState> ours, List<NodeState> theirs) {
         int min = 0;
         int max = ANY;
         for (List<NodeState> members : List.of(ours, theirs)) {
@@ -45,11 +45,11 @@ final class DelegateVersions {
                 }
             }
         }
-        return min > max ? spoken : Math.clamp(spoken, min, max);
+        return min > max ? current : Math.clamp(current, min, max);
     }
 
     /** Returns a copy of {@code versions} with the given current delegate version. */
-    static Versions speaking(int delegate, Versions versions) {
+    static Versions withDelegateVersion(int delegate, Versions versions) {
         return new Versions(
                 versions.protocolMin(),
                 versions.protocolMax(),
@@ -63,26 +63,27 @@ final class DelegateVersions {
      * Returns the member list to send to a peer. Members that accept any version are listed with the local version,
      * which they will adopt as soon as they learn of the constraint.
      */
-    static List<NodeState> alike(int spoken, List<NodeState> members) {
-        boolean isAlike = members.stream().noneMatch(member -> differs(spoken, member.versions()));
+    static List<NodeState> normalize(int current, List<NodeState> members) {
+        boolean isAlike = members.stream().noneMatch(member -> differs(current, member.versions()));
         return isAlike
                 ? members
                 : members.stream()
-                        .map(member -> differs(spoken, member.versions()) ? speaking(spoken, member) : member)
+                        .map(member ->
+                                differs(current, member.versions()) ? withDelegateVersion(current, member) : member)
                         .toList();
     }
 
-    private static boolean differs(int spoken, Versions versions) {
-        return versions.delegate() != spoken && takesAny(versions);
+    private static boolean differs(int current, Versions versions) {
+        return versions.delegate() != current && acceptsAny(versions);
     }
 
-    private static NodeState speaking(int delegate, NodeState member) {
+    private static NodeState withDelegateVersion(int delegate, NodeState member) {
         return new NodeState(
                 member.name(),
                 member.address(),
                 member.meta(),
                 member.incarnation(),
                 member.state(),
-                speaking(delegate, member.versions()));
+                withDelegateVersion(delegate, member.versions()));
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * thread; readable from any thread.
  */
 final class DropCounters {
-    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long REPORT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Clock clock;
     private final Observer observer;
@@ -38,10 +38,10 @@ final class DropCounters {
     private static final class Counter {
         final AtomicLong count = new AtomicLong();
         /** The earliest time at which the observer may be notified again, in nanoseconds. */
-        long quietUntil;
+        long nextReportNanos;
 
-        Counter(long quietUntil) {
-            this.quietUntil = quietUntil;
+        Counter(long nextReportNanos) {
+            this.nextReportNanos = nextReportNanos;
         }
     }
 
@@ -60,8 +60,8 @@ final class DropCounters {
         }
         counter.count.lazySet(counter.count.getPlain() + 1);
         long now = clock.nanoTime();
-        if (now - counter.quietUntil >= 0) {
-            counter.quietUntil = now + QUIET_NANOS;
+        if (now - counter.nextReportNanos >= 0) {
+            counter.nextReportNanos = now + REPORT_INTERVAL_NANOS;
             observer.dropped(kind, what, from);
         }
     }

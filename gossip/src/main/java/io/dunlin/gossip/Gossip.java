@@ -66,7 +66,7 @@ public final class Gossip implements AutoCloseable {
     private final @Nullable Tables tables;
     private final @Nullable TurningKeys keys;
     private final Protocol protocol;
-    private final Set<CompletableFuture<?>> awaited = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> pendingFutures = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean hasCalledSeeds;
 
@@ -148,7 +148,7 @@ public final class Gossip implements AutoCloseable {
             throw e;
         }
         if (!config.seeds().isEmpty()) {
-            gossip.loop.execute(() -> gossip.protocol.join(addresses(config.seeds()), gossip::tellFailedSeeds));
+            gossip.loop.execute(() -> gossip.protocol.join(addresses(config.seeds()), gossip::logFailedSeeds));
         }
         return gossip;
     }
@@ -169,8 +169,8 @@ public final class Gossip implements AutoCloseable {
         Transport transport = network == null
                 ? new NettyTransport(loop, listen, config.profile().streamTimeout(), counters, maxHeap)
                 : network.transport(clock, listen);
-        var told = new Listening(config.name(), listener, clock);
-        this.messages = new UserMessages(told::message);
+        var dispatcher = new ListenerDispatcher(config.name(), listener, clock);
+        this.messages = new UserMessages(dispatcher::message);
         SecureRandom entropy = ENTROPY.get();
         RandomGenerator random = RandomGeneratorFactory.of(FAST_RANDOM).create(entropy.nextLong());
         TableLimits limits = config.tables();
@@ -187,7 +187,7 @@ public final class Gossip implements AutoCloseable {
                         .withHeap(maxHeap),
                 keys,
                 tables == null ? messages : new LayerPair(tables.layer(), messages),
-                told);
+                dispatcher);
     }
 
     private static InetSocketAddress resolve(String what, HostPort where) throws IOException {
@@ -204,7 +204,7 @@ public final class Gossip implements AutoCloseable {
         return seeds.stream().map(HostPort::address).toList();
     }
 
-    private void tellFailedSeeds(Protocol.JoinResult result) {
+    private void logFailedSeeds(Protocol.JoinResult result) {
         hasCalledSeeds = true;
         if (result.answered() == 0 && !closed.get()) {
             LOG.warn("gossip {}: no seed has responded yet: {}", config.name(), result.errors());
@@ -271,7 +271,7 @@ public final class Gossip implements AutoCloseable {
             throw new IllegalArgumentException(
                     "cannot join " + members.size() + " members: expected 1 to " + GossipConfig.MAX_SEEDS);
         }
-        return ask(answer -> protocol.join(
+        return submit(answer -> protocol.join(
                 addresses(members), result -> answer.accept(new Joined(result.answered(), result.errors()))));
     }
 
@@ -280,7 +280,7 @@ public final class Gossip implements AutoCloseable {
      * when the announcement has reached its retransmit limit, or after {@code timeout}. Call {@link #close} afterwards.
      */
     public CompletableFuture<Void> leave(Duration timeout) {
-        return this.<Boolean>ask(answer -> protocol.leave(timeout, () -> answer.accept(true)))
+        return this.<Boolean>submit(answer -> protocol.leave(timeout, () -> answer.accept(true)))
                 .thenApply(left -> null);
     }
 
@@ -350,10 +350,10 @@ public final class Gossip implements AutoCloseable {
     }
 
     private void checkFits(Bytes data) {
-        int longest = protocol.membership().maxPacketMessage();
-        if (data.length() > longest) {
+        int maxLength = protocol.membership().maxPacketMessage();
+        if (data.length() > maxLength) {
             throw new IllegalArgumentException("user message of " + data.length()
-                    + " bytes does not fit in a packet: the maximum is " + longest + "; use sendReliably");
+                    + " bytes does not fit in a packet: the maximum is " + maxLength + "; use sendReliably");
         }
     }
 
@@ -366,7 +366,7 @@ public final class Gossip implements AutoCloseable {
             throw new IllegalArgumentException("user message of " + data.length()
                     + " bytes is too long: the maximum is " + StreamCodec.MAX_USER_MESSAGE);
         }
-        return ask(answer -> {
+        return submit(answer -> {
             Member member = protocol.membership().member(name);
             if (member == null) {
                 answer.accept(Delivery.NO_SUCH_MEMBER);
@@ -398,11 +398,11 @@ public final class Gossip implements AutoCloseable {
      * slow.
      */
     @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
-    private <T> CompletableFuture<T> ask(Consumer<Consumer<T>> question) {
+    private <T> CompletableFuture<T> submit(Consumer<Consumer<T>> request) {
         var future = new CompletableFuture<T>();
-        awaited.add(future);
-        run(() -> question.accept(answer -> {
-            awaited.remove(future);
+        pendingFutures.add(future);
+        run(() -> request.accept(answer -> {
+            pendingFutures.remove(future);
             future.completeAsync(() -> answer);
         }));
         return future;
@@ -457,14 +457,14 @@ public final class Gossip implements AutoCloseable {
             if (keys != null) {
                 keys.close();
             }
-            for (CompletableFuture<?> future : awaited) {
+            for (CompletableFuture<?> future : pendingFutures) {
                 future.completeExceptionally(closed());
             }
         };
         if (loop.inEventLoop()) {
             end.run();
             if (ownsThreads) {
-                threads.end();
+                threads.shutdown();
             }
         } else {
             loop.submit(end).awaitUninterruptibly();

@@ -91,10 +91,10 @@ public record GossipConfig(
     }
 
     private static void checkMeta(String name, @Nullable KeyRing keyRing, Bytes meta) {
-        int most = keyRing == null ? Message.MAX_META : MAX_META_ENCRYPTED;
-        if (meta.length() > most) {
+        int maxLength = keyRing == null ? Message.MAX_META : MAX_META_ENCRYPTED;
+        if (meta.length() > maxLength) {
             throw new IllegalArgumentException("member \"" + name + "\": metadata of " + meta.length()
-                    + " bytes is too long: the maximum is " + most);
+                    + " bytes is too long: the maximum is " + maxLength);
         }
     }
 

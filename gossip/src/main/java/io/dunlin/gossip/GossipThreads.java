@@ -52,13 +52,13 @@ public final class GossipThreads implements AutoCloseable {
      */
     @Override
     public void close() {
-        end();
+        shutdown();
         loops.terminationFuture().awaitUninterruptibly();
     }
 
     /** Stops the threads after their pending tasks have run, without waiting for termination. */
     @SuppressWarnings("FutureReturnValueIgnored") // close() waits on the termination future instead
-    void end() {
+    void shutdown() {
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

@@ -36,13 +36,13 @@ final class Gossiper {
     private void tick() {
         clock.schedule(profile.gossipInterval().toNanos(), this::tick);
         long now = clock.nanoTime();
-        table.forgetGone(now, profile.gossipToTheDead().toNanos());
+        table.purgeDeparted(now, profile.gossipToTheDead().toNanos());
         if (table.size() == 1) {
             return;
         }
-        List<NodeState> targets = table.random(profile.gossipNodes(), this::hears);
+        List<NodeState> targets = table.random(profile.gossipNodes(), this::isGossipTarget);
         for (NodeState target : targets) {
-            if (!sender.sendNews(target)) {
+            if (!sender.sendGossip(target)) {
                 return;
             }
         }
@@ -53,7 +53,7 @@ final class Gossiper {
      * they can refute their death. A leaving member skips them: it sends only a few packets, and after a mass failure
      * none of those might reach a live member.
      */
-    private boolean hears(NodeState state) {
+    private boolean isGossipTarget(NodeState state) {
         if (roster.isSelf(state.name())) {
             return false;
         }

@@ -20,8 +20,8 @@ final class LayerMembership implements Layer.Membership {
     private final PacketSender sender;
     private final Transport transport;
     private final StreamCodec streams;
-    private final KeyChoice keys;
-    private final HalfOpenWatch ways;
+    private final KeySelector keys;
+    private final BlockedTransportDetector blockedTransports;
 
     LayerMembership(
             ProtocolConfig config,
@@ -31,8 +31,8 @@ final class LayerMembership implements Layer.Membership {
             PacketSender sender,
             Transport transport,
             StreamCodec streams,
-            KeyChoice keys,
-            HalfOpenWatch ways) {
+            KeySelector keys,
+            BlockedTransportDetector blockedTransports) {
         this.config = config;
         this.clock = clock;
         this.table = table;
@@ -41,7 +41,7 @@ final class LayerMembership implements Layer.Membership {
         this.transport = transport;
         this.streams = streams;
         this.keys = keys;
-        this.ways = ways;
+        this.blockedTransports = blockedTransports;
     }
 
     @Override
@@ -73,10 +73,10 @@ final class LayerMembership implements Layer.Membership {
 
     @Override
     public void send(Member to, byte[] data) {
-        if (ways.losesPackets(to.address())) {
+        if (blockedTransports.losesPackets(to.address())) {
             sendReliably(to, data, _ -> {});
         } else {
-            sender.sendAlone(to.name(), to.address(), new User(Bytes.wrap(data)));
+            sender.sendWithoutGossip(to.name(), to.address(), new User(Bytes.wrap(data)));
         }
     }
 

@@ -22,11 +22,11 @@ final class LocalHealth {
         return score;
     }
 
-    void worse(int by) {
+    void degrade(int by) {
         score = Math.min(max, score + by);
     }
 
-    void better() {
+    void improve() {
         score = Math.max(0, score - 1);
     }
 

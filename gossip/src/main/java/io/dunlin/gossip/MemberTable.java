@@ -27,26 +27,26 @@ final class MemberTable {
     static final int MAX_MEMBERS = 1 << 17;
 
     /** The heap required per member, in bytes. An entry takes at most 1.5 KB, and typically a quarter of that. */
-    private static final int HEAP_FOR_MEMBER = 4096;
+    private static final int HEAP_PER_MEMBER = 4096;
 
-    private static final int FIRST_CAPACITY = 16;
+    private static final int INITIAL_CAPACITY = 16;
 
     private final RandomGenerator random;
-    private final int mostMembers;
+    private final int maxMembers;
     /**
      * The member states, unordered; the first {@link #size} elements are in use. Written under the lock, like all
      * fields that a snapshot reads.
      */
-    private NodeState[] states = new NodeState[FIRST_CAPACITY];
+    private NodeState[] states = new NodeState[INITIAL_CAPACITY];
 
     private int size;
     /**
      * An open-addressing hash index by name, at most half full. Each slot holds the index of a state plus 1, or 0 if
      * empty.
      */
-    private int[] slots = new int[FIRST_CAPACITY * 2];
+    private int[] slots = new int[INITIAL_CAPACITY * 2];
     /** The indexes of the states, in probe order. */
-    private int[] order = new int[FIRST_CAPACITY];
+    private int[] order = new int[INITIAL_CAPACITY];
 
     private int cursor;
     private int live;
@@ -62,7 +62,7 @@ final class MemberTable {
      */
     MemberTable(RandomGenerator random, long maxHeap) {
         this.random = random;
-        this.mostMembers = (int) Math.min(MAX_MEMBERS, maxHeap / HEAP_FOR_MEMBER);
+        this.maxMembers = (int) Math.min(MAX_MEMBERS, maxHeap / HEAP_PER_MEMBER);
     }
 
     /** The members at one point in time: {@code all} members, and the {@code live} ones, which are alive or suspect. */
@@ -138,7 +138,7 @@ final class MemberTable {
     }
 
     boolean isFull() {
-        return size >= mostMembers;
+        return size >= maxMembers;
     }
 
     /**
@@ -146,14 +146,14 @@ final class MemberTable {
      * shuffled after each round, so members are probed about equally often but at unpredictable times.
      */
     @Nullable
-    NodeState nextInRound(Predicate<NodeState> wanted) {
+    NodeState nextInRound(Predicate<NodeState> filter) {
         for (int looked = 0; looked < 2 * size; looked++) {
             if (cursor >= size) {
                 shuffle();
                 cursor = 0;
             }
             NodeState next = states[order[cursor++]];
-            if (wanted.test(next)) {
+            if (filter.test(next)) {
                 return next;
             }
         }
@@ -161,29 +161,29 @@ final class MemberTable {
     }
 
     /** Returns up to {@code count} distinct members that {@code wanted} accepts, chosen uniformly at random. */
-    List<NodeState> random(int count, Predicate<NodeState> wanted) {
+    List<NodeState> random(int count, Predicate<NodeState> filter) {
         var chosen = new ArrayList<NodeState>(count);
         // Random sampling succeeds quickly if most members match; otherwise fall back to a full scan.
         for (int i = 0; i < 4 * count + 8 && chosen.size() < count && size > 0; i++) {
-            choose(states[random.nextInt(size)], wanted, chosen);
+            choose(states[random.nextInt(size)], filter, chosen);
         }
         if (chosen.size() < count && size > 0) {
             int start = random.nextInt(size);
             for (int i = 0; i < size && chosen.size() < count; i++) {
-                choose(states[(start + i) % size], wanted, chosen);
+                choose(states[(start + i) % size], filter, chosen);
             }
         }
         return chosen;
     }
 
-    private static void choose(NodeState state, Predicate<NodeState> wanted, List<NodeState> chosen) {
-        if (wanted.test(state) && !chosen.contains(state)) {
+    private static void choose(NodeState state, Predicate<NodeState> filter, List<NodeState> chosen) {
+        if (filter.test(state) && !chosen.contains(state)) {
             chosen.add(state);
         }
     }
 
     /** Purges members that died or left more than {@code keepNanos} ago. */
-    void forgetGone(long nowNanos, long keepNanos) {
+    void purgeDeparted(long nowNanos, long keepNanos) {
         if (!goneSince.isEmpty() && nowNanos - goneSince.values().iterator().next() > keepNanos) {
             removeGone(nowNanos, keepNanos);
         }

@@ -27,16 +27,16 @@ interface Observer {
     /**
      * Called when a cluster with a disjoint member list has merged with this one, at most once a minute.
      *
-     * @param strangers some of the other cluster's members
+     * @param newMembers some of the other cluster's members
      */
-    default void merged(List<Member> strangers) {}
+    default void merged(List<Member> newMembers) {}
 
     /**
      * Called when a member is reachable only by UDP or only by TCP.
      *
      * @param packets true if UDP is blocked, false if TCP is blocked
      */
-    default void halfOpen(InetSocketAddress member, boolean packets) {}
+    default void transportBlocked(InetSocketAddress member, boolean packets) {}
 
     /**
      * Called when a message is rejected or dropped. Every drop is counted, but this method is called at most once a

@@ -30,7 +30,7 @@ final class OwnerRows {
     private final String owner;
     private final long generation;
     private final TableLimits limits;
-    private final Map<String, Keyed> rows = new HashMap<>(4);
+    private final Map<String, TableRows> rows = new HashMap<>(4);
     private final ArrayList<Row> byVersion = new ArrayList<>(0);
     private @Nullable Tombstones tombstones;
 
@@ -42,11 +42,11 @@ final class OwnerRows {
     private long bytes;
 
     /** The rows of one table, which share a single copy of the table name. */
-    private static final class Keyed {
+    private static final class TableRows {
         final String table;
         final Map<String, Row> rows = new HashMap<>(4);
 
-        Keyed(String table) {
+        TableRows(String table) {
             this.table = table;
         }
     }
@@ -103,7 +103,7 @@ final class OwnerRows {
 
     @Nullable
     Row get(String table, String key) {
-        Keyed keyed = rows.get(table);
+        TableRows keyed = rows.get(table);
         return keyed == null ? null : keyed.rows.get(key);
     }
 
@@ -169,14 +169,14 @@ final class OwnerRows {
             if (tombstones != null) {
                 tombstones.forget(entry.table(), entry.key());
             }
-            Keyed keyed = rows.computeIfAbsent(entry.table(), Keyed::new);
+            TableRows keyed = rows.computeIfAbsent(entry.table(), TableRows::new);
             var row = new Row(keyed.table, entry.key(), entry.value(), owner, generation, entry.version());
             insert(keyed, row);
             changes.changed(before, row);
         }
     }
 
-    private void insert(Keyed keyed, Row row) {
+    private void insert(TableRows keyed, Row row) {
         keyed.rows.put(row.key(), row);
         byVersion.add(firstAfter(row.version()), row);
         hash += hash(row);
@@ -184,7 +184,7 @@ final class OwnerRows {
     }
 
     private void remove(Row row) {
-        Keyed keyed = rows.get(row.table());
+        TableRows keyed = rows.get(row.table());
         if (keyed != null) {
             keyed.rows.remove(row.key());
             if (keyed.rows.isEmpty()) {
@@ -211,11 +211,11 @@ final class OwnerRows {
      * Returns as many of the requested changes as fit. The range starts at version 0 if {@code want} refers to an older
      * generation, or has missed removals whose tombstones were discarded.
      *
-     * @param room the space for entries, in bytes; at least one entry is always included
+     * @param space the space for entries, in bytes; at least one entry is always included
      * @return the range, or null if the requester is up to date or these rows are in the middle of a transfer
      */
     @Nullable
-    RowRange range(Want want, int room) {
+    RowRange range(Want want, int space) {
         boolean known = want.generation() > generation || (want.generation() == generation && want.since() >= version);
         if (known || !isSettled()) {
             return null;
@@ -224,7 +224,7 @@ final class OwnerRows {
         long from = fresh ? 0 : want.since();
         var entries = new ArrayList<Entry>();
         long to = version;
-        int left = room;
+        int left = space;
         var changes = new Merged(from);
         for (Entry entry = changes.next(); entry != null; entry = changes.next()) {
             left -= TableCodec.entrySize(entry);

@@ -31,7 +31,7 @@ final class PacketSender {
     private final BroadcastQueue broadcasts;
     private final Roster roster;
     private final Layer layer;
-    private final KeyChoice keys;
+    private final KeySelector keys;
     private final DropCounters drops;
     private final int space;
 
@@ -42,7 +42,7 @@ final class PacketSender {
             BroadcastQueue broadcasts,
             Roster roster,
             Layer layer,
-            KeyChoice keys,
+            KeySelector keys,
             DropCounters drops) {
         this.transport = transport;
         this.codec = codec;
@@ -68,7 +68,7 @@ final class PacketSender {
      * Sends messages without piggybacked updates. Used for members that may be down, so that an update's few
      * transmissions are not wasted.
      */
-    void sendAlone(NodeState to, Message... messages) {
+    void sendWithoutGossip(NodeState to, Message... messages) {
         var parts = new ArrayList<byte[]>();
         for (Message message : messages) {
             parts.add(MessageCodec.encode(message));
@@ -80,12 +80,12 @@ final class PacketSender {
      * Sends a message to the named member at the given address without piggybacked updates. Otherwise a conversation
      * with one member would use up transmissions meant for the whole cluster.
      */
-    void sendAlone(String name, InetSocketAddress to, Message message) {
+    void sendWithoutGossip(String name, InetSocketAddress to, Message message) {
         transport.send(to, codec.encode(List.of(MessageCodec.encode(message)), false, keys.of(name, to)));
     }
 
     /** Sends a response, piggybacking pending updates. */
-    void answer(Sender to, Message message) {
+    void reply(Sender to, Message message) {
         send(to.name(), to.address(), false, to.key(), message);
     }
 
@@ -108,7 +108,7 @@ final class PacketSender {
     }
 
     /** Sends a packet that contains only pending updates. Returns false if there are none. */
-    boolean sendNews(NodeState to) {
+    boolean sendGossip(NodeState to) {
         var parts = new ArrayList<byte[]>();
         fill(to.name(), parts, space);
         if (!parts.isEmpty()) {
@@ -123,8 +123,8 @@ final class PacketSender {
     }
 
     private void fill(@Nullable String to, List<byte[]> parts, int space) {
-        int pieces = PacketCodec.MAX_COMPOUND - parts.size();
-        int left = broadcasts.take(PacketCodec.COMPOUND_PART, space, pieces, roster.retransmitLimit(), parts::add);
+        int maxMessages = PacketCodec.MAX_COMPOUND - parts.size();
+        int left = broadcasts.take(PacketCodec.COMPOUND_PART, space, maxMessages, roster.retransmitLimit(), parts::add);
         layer.gossip(to, PacketCodec.COMPOUND_PART + USER_HEADER, left, data -> {
             if (parts.size() < PacketCodec.MAX_COMPOUND) {
                 parts.add(MessageCodec.encode(new User(Bytes.wrap(data))));

@@ -17,7 +17,7 @@ final class ProbeRelay {
     private final PacketSender sender;
     private final Roster roster;
     private final DropCounters drops;
-    private final long patienceNanos;
+    private final long timeoutNanos;
 
     ProbeRelay(Profile profile, Clock clock, PendingAcks acks, PacketSender sender, Roster roster, DropCounters drops) {
         this.clock = clock;
@@ -25,14 +25,14 @@ final class ProbeRelay {
         this.sender = sender;
         this.roster = roster;
         this.drops = drops;
-        this.patienceNanos = patienceNanos(profile);
+        this.timeoutNanos = timeoutNanos(profile);
     }
 
     /**
      * Returns how long to wait for the target's ack, in nanoseconds. The timeout expires before the requester's probe
      * ends, which is one probe interval after its first ping.
      */
-    private static long patienceNanos(Profile profile) {
+    private static long timeoutNanos(Profile profile) {
         long left = profile.probeInterval().minus(profile.probeTimeout()).toNanos();
         return Math.min(profile.probeTimeout().toNanos(), left * 4 / 5);
     }
@@ -44,30 +44,30 @@ final class ProbeRelay {
         }
         var relayed = new Relayed(request, from.as(request.source()));
         long sequence = acks.expect(relayed);
-        relayed.timeout = clock.schedule(patienceNanos, () -> relayed.expire(sequence));
+        relayed.timeout = clock.schedule(timeoutNanos, () -> relayed.expire(sequence));
         sender.send(request.node(), request.target(), new Ping(sequence, request.node(), roster.source()));
     }
 
     private final class Relayed implements PendingAcks.Waiter {
         private final IndirectPing request;
-        private final Sender asker;
+        private final Sender requester;
         private Clock.Timer timeout = () -> {};
 
-        Relayed(IndirectPing request, Sender asker) {
+        Relayed(IndirectPing request, Sender requester) {
             this.request = request;
-            this.asker = asker;
+            this.requester = requester;
         }
 
         @Override
         public void ack() {
             timeout.cancel();
-            sender.answer(asker, new Ack(request.sequence(), Bytes.EMPTY));
+            sender.reply(requester, new Ack(request.sequence(), Bytes.EMPTY));
         }
 
         void expire(long sequence) {
             acks.forget(sequence);
             if (request.nack()) {
-                sender.answer(asker, new Nack(request.sequence()));
+                sender.reply(requester, new Nack(request.sequence()));
             }
         }
     }

@@ -32,10 +32,10 @@ final class Prober {
     private final Roster roster;
     private final LocalHealth health;
     private final PendingAcks acks;
-    private final PauseWatch pauses;
+    private final PauseDetector pauses;
     private final PacketSender sender;
     private final StreamPings streamPings;
-    private final HalfOpenWatch ways;
+    private final BlockedTransportDetector blockedTransports;
 
     Prober(
             ProtocolConfig config,
@@ -45,10 +45,10 @@ final class Prober {
             Roster roster,
             LocalHealth health,
             PendingAcks acks,
-            PauseWatch pauses,
+            PauseDetector pauses,
             PacketSender sender,
             StreamPings streamPings,
-            HalfOpenWatch ways) {
+            BlockedTransportDetector blockedTransports) {
         this.config = config;
         this.profile = config.profile();
         this.clock = clock;
@@ -60,7 +60,7 @@ final class Prober {
         this.pauses = pauses;
         this.sender = sender;
         this.streamPings = streamPings;
-        this.ways = ways;
+        this.blockedTransports = blockedTransports;
     }
 
     /**
@@ -87,7 +87,7 @@ final class Prober {
         private Clock.Timer timeout = () -> {};
         private boolean answered;
         private boolean isLate;
-        private boolean cameByStream;
+        private boolean answeredByStream;
         /** Whether the local process was paused during the probe, which makes the result inconclusive. */
         private boolean interrupted;
 
@@ -107,7 +107,7 @@ final class Prober {
             clock.schedule(endAt - now, () -> end(endAt));
             var ping = new Ping(sequence, target.name(), roster.source());
             if (target.state() == State.SUSPECT && config.lifeguard()) {
-                sender.sendAlone(target, ping, new Suspect(target.incarnation(), target.name(), config.name()));
+                sender.sendWithoutGossip(target, ping, new Suspect(target.incarnation(), target.name(), config.name()));
             } else {
                 sender.send(target, ping);
             }
@@ -115,7 +115,7 @@ final class Prober {
 
         private void pingAgain() {
             if (config.lifeguard()) {
-                sender.sendAlone(target, new Ping(sequence, target.name(), roster.source()));
+                sender.sendWithoutGossip(target, new Ping(sequence, target.name(), roster.source()));
             }
         }
 
@@ -137,7 +137,7 @@ final class Prober {
         }
 
         private void unanswered(long dueNanos, long endNanos) {
-            if (pauses.stoodStill(dueNanos)) {
+            if (pauses.wasPaused(dueNanos)) {
                 interrupted = true;
                 return;
             }
@@ -154,26 +154,26 @@ final class Prober {
                 sender.send(helper, new IndirectPing(sequence, target.address(), target.name(), nack, roster.source()));
             }
             streamPings.ping(target, sequence, endNanos - clock.nanoTime(), () -> {
-                cameByStream = true;
+                answeredByStream = true;
                 acks.ack(sequence);
             });
         }
 
         private void end(long dueNanos) {
             next();
-            if (cameByStream) {
-                ways.answeredByStream(target.address());
+            if (answeredByStream) {
+                blockedTransports.answeredByStream(target.address());
             } else if (answered && !isLate) {
-                ways.answeredByPacket(target.address());
+                blockedTransports.answeredByPacket(target.address());
             }
             if (answered) {
-                health.better();
-            } else if (interrupted || pauses.stoodStill(dueNanos)) {
+                health.improve();
+            } else if (interrupted || pauses.wasPaused(dueNanos)) {
                 acks.forget(sequence);
-                health.worse(1);
+                health.degrade(1);
             } else {
                 roster.accuse(target);
-                clock.schedule(profile.probeTimeout().toNanos() / 2, this::blame);
+                clock.schedule(profile.probeTimeout().toNanos() / 2, this::updateHealth);
             }
         }
 
@@ -182,10 +182,10 @@ final class Prober {
          * probe timeout before it sends a nack ({@code handleIndirectPing} in net.go), which with its default timing is
          * just when the probe ends.
          */
-        private void blame() {
+        private void updateHealth() {
             acks.forget(sequence);
             // If no nacks were expected, a local fault cannot be ruled out.
-            health.worse(nacksExpected > 0 ? Math.max(0, nacksExpected - nacks) : 1);
+            health.degrade(nacksExpected > 0 ? Math.max(0, nacksExpected - nacks) : 1);
         }
     }
 }

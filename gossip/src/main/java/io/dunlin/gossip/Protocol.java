@@ -55,7 +55,7 @@ final class Protocol {
     private final PendingAcks acks;
     private final Roster roster;
     private final PacketSender sender;
-    private final Disagreements disagreements;
+    private final ConflictResolver conflicts;
     private final Prober prober;
     private final ProbeRelay relay;
     private final Gossiper gossiper;
@@ -89,8 +89,8 @@ final class Protocol {
         this.table = new MemberTable(random, config.maxHeap());
         this.health = new LocalHealth(profile.awarenessMax());
         this.acks = new PendingAcks(random);
-        var choice = new KeyChoice(keys, table);
-        var pauses = new PauseWatch(this.clock, profile, config.lifeguard());
+        var choice = new KeySelector(keys, table);
+        var pauses = new PauseDetector(this.clock, profile, config.lifeguard());
         this.roster = new Roster(
                 config,
                 this.clock,
@@ -99,15 +99,25 @@ final class Protocol {
                 health,
                 pauses,
                 drops,
-                new Audience(layer, observer),
-                this::disagreements);
+                new EventDispatcher(layer, observer),
+                this::conflicts);
         this.sender = new PacketSender(config, transport, packets, broadcasts, roster, layer, choice, drops);
-        var ways = new HalfOpenWatch(observer);
+        var blockedTransports = new BlockedTransportDetector(observer);
         var streamPings = new StreamPings(transport, streams, choice, roster);
-        this.disagreements =
-                new Disagreements(profile, this.clock, table, roster, health, acks, pauses, sender, streamPings, drops);
-        this.prober =
-                new Prober(config, this.clock, random, table, roster, health, acks, pauses, sender, streamPings, ways);
+        this.conflicts = new ConflictResolver(
+                profile, this.clock, table, roster, health, acks, pauses, sender, streamPings, drops);
+        this.prober = new Prober(
+                config,
+                this.clock,
+                random,
+                table,
+                roster,
+                health,
+                acks,
+                pauses,
+                sender,
+                streamPings,
+                blockedTransports);
         this.relay = new ProbeRelay(profile, this.clock, acks, sender, roster, drops);
         this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender);
         this.pushPuller = new PushPuller(
@@ -121,23 +131,23 @@ final class Protocol {
                 layer,
                 choice,
                 drops,
-                new MergeWatch(this.clock, table, observer),
-                ways);
+                new ClusterMergeDetector(this.clock, table, observer),
+                blockedTransports);
         this.rejoin = new Rejoin(profile, this.clock, random, table, pushPuller);
-        this.membership =
-                new LayerMembership(config, this.clock, table, roster, sender, transport, streams, choice, ways);
+        this.membership = new LayerMembership(
+                config, this.clock, table, roster, sender, transport, streams, choice, blockedTransports);
     }
 
-    private Disagreements disagreements() {
-        return disagreements;
+    private ConflictResolver conflicts() {
+        return conflicts;
     }
 
     /** Dispatches membership events to {@link Rejoin}, the layer and the observer. */
-    private final class Audience implements Observer {
+    private final class EventDispatcher implements Observer {
         private final Layer layer;
         private final Observer observer;
 
-        Audience(Layer layer, Observer observer) {
+        EventDispatcher(Layer layer, Observer observer) {
             this.layer = layer;
             this.observer = observer;
         }
@@ -178,7 +188,7 @@ final class Protocol {
         InetSocketAddress bound = transport.start(new Incoming());
         InetSocketAddress address = advertised(bound);
         layer.start(membership);
-        roster.begin(address);
+        roster.start(address);
         prober.start();
         gossiper.start();
         pushPuller.start();
@@ -187,11 +197,11 @@ final class Protocol {
     }
 
     private InetSocketAddress advertised(InetSocketAddress bound) {
-        InetSocketAddress asked = config.advertise();
-        if (asked == null) {
+        InetSocketAddress configured = config.advertise();
+        if (configured == null) {
             return bound;
         }
-        return asked.getPort() == 0 ? new InetSocketAddress(asked.getAddress(), bound.getPort()) : asked;
+        return configured.getPort() == 0 ? new InetSocketAddress(configured.getAddress(), bound.getPort()) : configured;
     }
 
     /** The result of a join: the number of seeds that responded, and an error for each one that did not. */
@@ -227,7 +237,7 @@ final class Protocol {
      * after {@code timeout}. Call {@link #stop} afterwards.
      */
     void leave(Duration timeout, Runnable done) {
-        var told = new Runnable() {
+        var doneOnce = new Runnable() {
             private boolean ran;
 
             @Override
@@ -238,11 +248,11 @@ final class Protocol {
                 }
             }
         };
-        roster.leave(told);
+        roster.leave(doneOnce);
         if (table.live() == 0) {
-            told.run();
+            doneOnce.run();
         } else {
-            clock.schedule(timeout.toNanos(), told);
+            clock.schedule(timeout.toNanos(), doneOnce);
         }
     }
 
@@ -355,7 +365,7 @@ final class Protocol {
             drops.count(DropReason.PING_FOR_ANOTHER, ping.node(), from.address());
             return;
         }
-        sender.answer(from.as(ping.source()), new Ack(ping.sequence(), Bytes.EMPTY));
+        sender.reply(from.as(ping.source()), new Ack(ping.sequence(), Bytes.EMPTY));
     }
 
     private void expected(boolean wasExpected, InetSocketAddress from) {

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param advertise the advertised address, or null for the bound address; port 0 means the bound port
  * @param meta the member's metadata, up to {@value Message#MAX_META} bytes
  * @param profile the intervals and timeouts
- * @param versions the supported and current protocol versions; see {@link #SPOKEN}
+ * @param versions the supported and current protocol versions; see {@link #DEFAULT_VERSIONS}
  * @param maxPacket the maximum size of an outgoing packet in bytes, including label and encryption overhead. Should be
  *     below the path MTU, because losing one fragment loses the whole packet
  * @param reclaimAfter how long a member must have been dead before its name is accepted at another address with any
  *     incarnation. The name of a member that left is accepted immediately, and a greater incarnation is accepted once
- *     the old address fails to respond ({@link Disagreements})
+ *     the old address fails to respond ({@link ConflictResolver})
  * @param lifeguard false for plain SWIM, without nacks, the buddy system, repeated pings and pause detection; intended
  *     only for comparisons
  * @param interner maps a member state to an equal, shareable instance, which saves memory when thousands of members run
@@ -46,7 +46,7 @@ record ProtocolConfig(
      * The default versions. As in memberlist, protocol versions 1 to 5 are accepted and version 2 is sent. Any delegate
      * version is accepted.
      */
-    static final Versions SPOKEN = new Versions(1, 5, 2, 0, DelegateVersions.ANY_AND_TABLES, 0);
+    static final Versions DEFAULT_VERSIONS = new Versions(1, 5, 2, 0, DelegateVersions.ANY_AND_TABLES, 0);
 
     /** memberlist's default packet size, which fits in an Ethernet frame with space for tunnel headers. */
     static final int MAX_PACKET = 1400;
@@ -81,7 +81,7 @@ record ProtocolConfig(
                 null,
                 Bytes.EMPTY,
                 profile,
-                SPOKEN,
+                DEFAULT_VERSIONS,
                 MAX_PACKET,
                 Duration.ofSeconds(30),
                 true,
@@ -91,18 +91,24 @@ record ProtocolConfig(
 
     /** Returns the configuration derived from a {@link GossipConfig}. */
     static ProtocolConfig of(GossipConfig config, @Nullable InetSocketAddress advertise, long maxHeap) {
-        ProtocolConfig usual = of(config.name(), config.profile());
+        ProtocolConfig defaults = of(config.name(), config.profile());
         int delegates = config.tables() == null ? DelegateVersions.ANY : DelegateVersions.ANY_AND_TABLES;
         return new ProtocolConfig(
                 config.name(),
                 advertise,
                 config.meta(),
                 config.profile(),
-                new Versions(SPOKEN.protocolMin(), SPOKEN.protocolMax(), config.protocol(), 0, delegates, 0),
-                usual.maxPacket(),
-                usual.reclaimAfter(),
-                usual.lifeguard(),
-                usual.interner(),
+                new Versions(
+                        DEFAULT_VERSIONS.protocolMin(),
+                        DEFAULT_VERSIONS.protocolMax(),
+                        config.protocol(),
+                        0,
+                        delegates,
+                        0),
+                defaults.maxPacket(),
+                defaults.reclaimAfter(),
+                defaults.lifeguard(),
+                defaults.interner(),
                 maxHeap);
     }
 }

@@ -31,11 +31,11 @@ final class PushPuller {
     private static final int SCALE_FROM = 32;
     /**
      * The minimum number of updates that starts an epidemic. In a large cluster the threshold is the cluster size
-     * divided by {@link #BULK_SHARE}. Gossip carries smaller bursts within seconds.
+     * divided by {@link #BULK_DIVISOR}. Gossip carries smaller bursts within seconds.
      */
     private static final int BULK = 32;
 
-    private static final int BULK_SHARE = 32;
+    private static final int BULK_DIVISOR = 32;
     /**
      * The number of gossip intervals over which updates are counted. Gossip can keep up with updates that arrive more
      * slowly.
@@ -44,14 +44,14 @@ final class PushPuller {
     /**
      * An exchange that transfers fewer updates than this counts as idle, because a few updates are always in flight.
      */
-    private static final int LITTLE = 4;
+    private static final int IDLE_THRESHOLD = 4;
     /** The number of consecutive idle exchanges that ends an epidemic. */
     private static final int IDLE_EXCHANGES = 2;
     /**
      * The maximum number of exchanges in an epidemic, twice what a cluster of 10,000 needs. Without a limit, updates
      * that peers reject would keep it running forever.
      */
-    private static final int MOST_EXCHANGES = 32;
+    private static final int MAX_EXCHANGES = 32;
 
     private final Profile profile;
     private final Clock clock;
@@ -61,13 +61,13 @@ final class PushPuller {
     private final Transport transport;
     private final StreamCodec streams;
     private final Layer layer;
-    private final KeyChoice keys;
+    private final KeySelector keys;
     private final DropCounters drops;
-    private final MergeWatch merges;
-    private final HalfOpenWatch ways;
+    private final ClusterMergeDetector merges;
+    private final BlockedTransportDetector blockedTransports;
 
     /** The change count up to which updates have been spread, or were too few to start an epidemic. */
-    private long changesTold;
+    private long changesSpread;
 
     private int watched;
     private int idleLeft;
@@ -82,10 +82,10 @@ final class PushPuller {
             Transport transport,
             StreamCodec streams,
             Layer layer,
-            KeyChoice keys,
+            KeySelector keys,
             DropCounters drops,
-            MergeWatch merges,
-            HalfOpenWatch ways) {
+            ClusterMergeDetector merges,
+            BlockedTransportDetector blockedTransports) {
         this.profile = profile;
         this.clock = clock;
         this.random = random;
@@ -97,11 +97,11 @@ final class PushPuller {
         this.keys = keys;
         this.drops = drops;
         this.merges = merges;
-        this.ways = ways;
+        this.blockedTransports = blockedTransports;
     }
 
     /** The result of an exchange: the number of updates transferred in both directions, or the error. */
-    record Exchange(int news, @Nullable String error) {}
+    record Exchange(int updates, @Nullable String error) {}
 
     void start() {
         clock.schedule(random.nextLong(interval()), this::tick);
@@ -123,13 +123,13 @@ final class PushPuller {
 
     private void watch() {
         clock.schedule(profile.gossipInterval().toNanos(), this::watch);
-        if (exchangesLeft == 0 && roster.changes() - changesTold >= bulk()) {
+        if (exchangesLeft == 0 && roster.changes() - changesSpread >= bulk()) {
             idleLeft = IDLE_EXCHANGES;
-            exchangesLeft = MOST_EXCHANGES;
+            exchangesLeft = MAX_EXCHANGES;
             spread();
         }
         if (++watched % WINDOW == 0) {
-            changesTold = roster.changes();
+            changesSpread = roster.changes();
         }
     }
 
@@ -137,8 +137,8 @@ final class PushPuller {
         clock.schedule(
                 random.nextLong(profile.gossipInterval().toNanos()),
                 () -> withRandomMember(exchange -> {
-                    changesTold = roster.changes();
-                    idleLeft = exchange.news() >= LITTLE ? IDLE_EXCHANGES : idleLeft - 1;
+                    changesSpread = roster.changes();
+                    idleLeft = exchange.updates() >= IDLE_THRESHOLD ? IDLE_EXCHANGES : idleLeft - 1;
                     exchangesLeft = idleLeft == 0 ? 0 : exchangesLeft - 1;
                     if (exchangesLeft > 0) {
                         spread();
@@ -147,7 +147,7 @@ final class PushPuller {
     }
 
     private int bulk() {
-        return Math.max(BULK, table.live() / BULK_SHARE);
+        return Math.max(BULK, table.live() / BULK_DIVISOR);
     }
 
     // ---- a single exchange
@@ -183,9 +183,9 @@ final class PushPuller {
                 profile.streamTimeout().toNanos(),
                 result -> {
                     if (result instanceof Transport.CallResult.Failed) {
-                        ways.streamFailed(address);
+                        blockedTransports.streamFailed(address);
                     } else {
-                        ways.streamCame(address);
+                        blockedTransports.streamSucceeded(address);
                     }
                     Exchange exchange = switch (result) {
                         case Transport.CallResult.Reply reply -> reply(reply.message(), join, address);
@@ -199,7 +199,8 @@ final class PushPuller {
     private PushPull localState(boolean join, List<NodeState> to) {
         byte[] more =
                 layer.localState(join, to.stream().map(MemberTable::member).toList());
-        return new PushPull(join, DelegateVersions.alike(roster.delegateVersion(), table.states()), Bytes.wrap(more));
+        return new PushPull(
+                join, DelegateVersions.normalize(roster.delegateVersion(), table.states()), Bytes.wrap(more));
     }
 
     private Exchange reply(Bytes bytes, boolean join, InetSocketAddress from) {
@@ -212,7 +213,7 @@ final class PushPuller {
         }
         return switch (message) {
             case PushPull state -> {
-                if (roster.speakWith(state.nodes()) && join) {
+                if (roster.negotiateDelegateVersion(state.nodes()) && join) {
                     join(from, _ -> {}); // retry: the peer rejected our previous delegate version
                 }
                 yield merge(state, join, from);
@@ -230,7 +231,7 @@ final class PushPuller {
 
     /** Responds to an exchange started by a peer. The response contains the local state from before the merge. */
     byte[] answer(PushPull state, Sender from) {
-        roster.speakWith(state.nodes());
+        roster.negotiateDelegateVersion(state.nodes());
         byte[] reply = streams.encodeReply(localState(state.join(), callers(state, from)), from.key());
         merge(state, state.join(), null);
         return reply;
@@ -256,13 +257,13 @@ final class PushPuller {
             drops.count(DropReason.VERSIONS, mismatch, peer);
             return new Exchange(0, mismatch);
         }
-        merges.look(state.nodes());
+        merges.inspect(state.nodes());
         long changesBefore = roster.changes();
-        int told = table.live();
+        int sent = table.live();
         for (NodeState remote : state.nodes()) {
             NodeState local = table.get(remote.name());
             if (local != null && MemberTable.isLive(local) && local.incarnation() <= remote.incarnation()) {
-                told--;
+                sent--;
             }
             roster.merge(remote, peer);
         }
@@ -270,6 +271,6 @@ final class PushPuller {
             layer.remoteState(state.userState().array(), join, peer);
         }
         int learned = (int) (roster.changes() - changesBefore);
-        return new Exchange(Math.max(0, told) + learned, null);
+        return new Exchange(Math.max(0, sent) + learned, null);
     }
 }

@@ -27,7 +27,7 @@ final class Rejoin implements Observer {
     /** The minimum number of attempts per interval, summed over all members. */
     private static final int ATTEMPTS = 8;
     /** The number of rounds per push/pull interval. */
-    private static final int TURNS = 3;
+    private static final int ROUNDS = 3;
 
     private final Profile profile;
     private final Clock clock;
@@ -48,7 +48,7 @@ final class Rejoin implements Observer {
     private record Failed(InetSocketAddress address, long sinceNanos) {}
 
     void start() {
-        clock.schedule(random.nextLong(intervalNanos()), this::turn);
+        clock.schedule(random.nextLong(intervalNanos()), this::runRound);
     }
 
     /** Replaces the seeds to retry. */
@@ -76,17 +76,17 @@ final class Rejoin implements Observer {
     }
 
     private long intervalNanos() {
-        return profile.pushPullInterval().toNanos() / TURNS;
+        return profile.pushPullInterval().toNanos() / ROUNDS;
     }
 
-    private void turn() {
-        clock.schedule(intervalNanos(), this::turn);
+    private void runRound() {
+        clock.schedule(intervalNanos(), this::runRound);
         forgetOld();
-        if (!failed.isEmpty() && isMyTurn(Math.max(ATTEMPTS, failed.size()))) {
+        if (!failed.isEmpty() && shouldAttempt(Math.max(ATTEMPTS, failed.size()))) {
             var all = new ArrayList<>(failed.values());
             pushPuller.join(all.get(random.nextInt(all.size())).address(), exchange -> {});
         }
-        if (!seeds.isEmpty() && isMyTurn(ATTEMPTS)) {
+        if (!seeds.isEmpty() && shouldAttempt(ATTEMPTS)) {
             List<InetSocketAddress> missing = missingSeeds();
             if (!missing.isEmpty()) {
                 pushPuller.join(missing.get(random.nextInt(missing.size())), exchange -> {});
@@ -94,7 +94,7 @@ final class Rejoin implements Observer {
         }
     }
 
-    private boolean isMyTurn(int attempts) {
+    private boolean shouldAttempt(int attempts) {
         return random.nextInt(Math.max(1, table.live())) < attempts;
     }
 

@@ -65,7 +65,7 @@ final class Replica {
 
     /** Returns the visible or staged rows that would accept {@code range}, or null if neither would. */
     @Nullable
-    OwnerRows taker(RowRange range) {
+    OwnerRows targetFor(RowRange range) {
         if (rows.accepts(range)) {
             return rows;
         }
@@ -80,18 +80,18 @@ final class Replica {
      */
     boolean apply(RowRange range, boolean reset, long nowNanos, OwnerRows.Changes changes) {
         OwnerRows latest = next != null ? next : rows;
-        boolean newLife = range.generation() > latest.generation();
-        boolean begins = newLife || (reset && range.generation() == latest.generation());
+        boolean isNewGeneration = range.generation() > latest.generation();
+        boolean begins = isNewGeneration || (reset && range.generation() == latest.generation());
         if (range.from() == 0 && begins) {
             next = new OwnerRows(range.owner(), range.generation(), limits);
         }
-        OwnerRows taker = taker(range);
-        if (taker == null) {
-            return replaceIfComplete(nowNanos, changes) || await(range);
+        OwnerRows targetFor = targetFor(range);
+        if (targetFor == null) {
+            return replaceIfComplete(nowNanos, changes) || buffer(range);
         }
-        taker.apply(range, nowNanos, taker == rows ? changes : (before, after) -> {});
-        if (taker == rows) {
-            takeAwaited(nowNanos, changes);
+        targetFor.apply(range, nowNanos, targetFor == rows ? changes : (before, after) -> {});
+        if (targetFor == rows) {
+            applyBuffered(nowNanos, changes);
         }
         replaceIfComplete(nowNanos, changes);
         return true;
@@ -99,36 +99,36 @@ final class Replica {
 
     /** Replaces the visible rows with the staged rows if those are complete. Returns whether it did. */
     private boolean replaceIfComplete(long nowNanos, OwnerRows.Changes changes) {
-        OwnerRows gathered = next;
-        if (gathered == null || !gathered.isSettled()) {
+        OwnerRows staged = next;
+        if (staged == null || !staged.isSettled()) {
             return false;
         }
         OwnerRows old = rows;
-        boolean newLife = gathered.generation() > old.generation();
-        if (!newLife && gathered.version() < old.version()) {
+        boolean isNewGeneration = staged.generation() > old.generation();
+        if (!isNewGeneration && staged.version() < old.version()) {
             return false;
         }
-        rows = gathered;
+        rows = staged;
         next = null;
-        for (Row row : gathered.rows()) {
+        for (Row row : staged.rows()) {
             Row before = old.get(row.table(), row.key());
             if (!row.equals(before)) {
                 changes.changed(before, row);
             }
         }
         for (Row row : old.rows()) {
-            if (gathered.get(row.table(), row.key()) == null) {
+            if (staged.get(row.table(), row.key()) == null) {
                 changes.changed(row, null);
             }
         }
-        if (newLife) {
+        if (isNewGeneration) {
             ahead = null;
         }
-        takeAwaited(nowNanos, changes);
+        applyBuffered(nowNanos, changes);
         return true;
     }
 
-    private boolean await(RowRange range) {
+    private boolean buffer(RowRange range) {
         boolean isAhead = range.generation() == rows.generation() && range.from() > rows.version();
         if (!isAhead || range.to() < range.asOf()) {
             return false;
@@ -144,7 +144,7 @@ final class Replica {
         return true;
     }
 
-    private void takeAwaited(long nowNanos, OwnerRows.Changes changes) {
+    private void applyBuffered(long nowNanos, OwnerRows.Changes changes) {
         while (ahead != null && ahead.firstKey() <= rows.version()) {
             RowRange first = ahead.pollFirstEntry().getValue();
             if (rows.accepts(first)) {

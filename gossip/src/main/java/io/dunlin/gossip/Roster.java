@@ -28,7 +28,7 @@ final class Roster {
     private final Suspicions suspicions;
     private final DropCounters drops;
     private final Observer observer;
-    private final Supplier<Disagreements> disagreements;
+    private final Supplier<ConflictResolver> conflicts;
 
     private Source source = Source.UNKNOWN;
     private long incarnation;
@@ -41,10 +41,10 @@ final class Roster {
             MemberTable table,
             BroadcastQueue broadcasts,
             LocalHealth health,
-            PauseWatch pauses,
+            PauseDetector pauses,
             DropCounters drops,
             Observer observer,
-            Supplier<Disagreements> disagreements) {
+            Supplier<ConflictResolver> conflicts) {
         this.config = config;
         this.clock = clock;
         this.table = table;
@@ -53,18 +53,18 @@ final class Roster {
         this.suspicions = new Suspicions(clock, config.profile(), pauses, this::expired);
         this.drops = drops;
         this.observer = observer;
-        this.disagreements = disagreements;
+        this.conflicts = conflicts;
     }
 
     /** Starts as a single-member cluster with the advertised address {@code address}. */
-    void begin(InetSocketAddress address) {
+    void start(InetSocketAddress address) {
         source = new Source(address, config.name());
         incarnation = Incarnations.atStart(clock.currentTimeMillis());
         NodeState self = config.interner()
                 .apply(new NodeState(
                         config.name(), address, config.meta(), incarnation, State.ALIVE, config.versions()));
         table.put(self, clock.nanoTime());
-        sayAlive(self);
+        announceAlive(self);
         observer.joined(MemberTable.member(self));
     }
 
@@ -104,18 +104,18 @@ final class Roster {
         }
         switch (MergeRules.alive(known, alive, isSelf(name), hasMoved || reclaimable(known))) {
             case ALIVE -> {
-                suspicions.end(name);
+                suspicions.cancel(name);
                 var state = new NodeState(
                         name, alive.address(), alive.meta(), alive.incarnation(), State.ALIVE, alive.versions());
-                become(state);
+                store(state);
                 broadcasts(name, MessageCodec.encode(alive));
-                tellAlive(known, state);
-                speakWith(List.of(state));
+                notifyAlive(known, state);
+                negotiateDelegateVersion(List.of(state));
             }
             case REFUTE -> refute(alive.incarnation());
             case CONFLICT -> {
                 if (known != null && !isSelf(name) && alive.incarnation() > known.incarnation()) {
-                    disagreements.get().elsewhere(known, alive, this::moved);
+                    conflicts.get().checkAddressChange(known, alive, this::moved);
                 } else {
                     drops.count(DropReason.NAME_CONFLICT, name + " at " + alive.address(), from);
                 }
@@ -144,8 +144,8 @@ final class Roster {
         switch (MergeRules.suspect(known, suspect, isSelf(name))) {
             case SUSPECT -> {
                 NodeState state = with(known, suspect.incarnation(), State.SUSPECT);
-                become(state);
-                suspicions.begin(name, suspect.from(), table.live());
+                store(state);
+                suspicions.start(name, suspect.from(), table.live());
                 broadcasts(name, MessageCodec.encode(suspect));
                 observer.suspected(MemberTable.member(state));
             }
@@ -168,10 +168,10 @@ final class Roster {
         answerOutdated(dead.from(), dead.incarnation(), known);
         switch (MergeRules.dead(known, dead, isSelf(name))) {
             case GONE -> {
-                suspicions.end(name);
+                suspicions.cancel(name);
                 boolean left = dead.from().equals(name);
                 NodeState state = with(known, dead.incarnation(), left ? State.LEFT : State.DEAD);
-                become(state);
+                store(state);
                 changes++;
                 broadcasts(name, MessageCodec.encode(dead));
                 observer.gone(MemberTable.member(state));
@@ -186,7 +186,7 @@ final class Roster {
                 && known.state() == State.ALIVE
                 && accused < known.incarnation()
                 && !accuser.equals(known.name())) {
-            disagreements.get().outdated(accuser, known);
+            conflicts.get().correctAccuser(accuser, known);
         }
     }
 
@@ -196,7 +196,7 @@ final class Roster {
      */
     void merge(NodeState remote, @Nullable InetSocketAddress from) {
         NodeState known = table.get(remote.name());
-        if (known != null && isNoNews(remote, known)) {
+        if (known != null && isAlreadyKnown(remote, known)) {
             return;
         }
         switch (remote.state()) {
@@ -218,7 +218,7 @@ final class Roster {
      * Returns whether the remote state is already known. This is a fast path for most entries of a push/pull, which
      * {@link MergeRules} would ignore at greater cost.
      */
-    private boolean isNoNews(NodeState remote, NodeState known) {
+    private boolean isAlreadyKnown(NodeState remote, NodeState known) {
         return remote.state() == State.ALIVE
                 && remote.incarnation() <= known.incarnation()
                 && remote.address().equals(known.address())
@@ -234,7 +234,7 @@ final class Roster {
 
     /** Announces new metadata. Has no effect while this member is leaving. */
     void updateMeta(Bytes meta) {
-        say(meta, self().versions());
+        announce(meta, self().versions());
     }
 
     /** Returns the delegate version that this member currently uses. */
@@ -246,31 +246,31 @@ final class Roster {
      * Switches to a delegate version that the given members also support, if there is one. Returns whether the version
      * changed.
      */
-    boolean speakWith(List<NodeState> members) {
+    boolean negotiateDelegateVersion(List<NodeState> members) {
         Versions versions = self().versions();
-        int spoken = versions.delegate();
+        int current = versions.delegate();
         boolean isUnderstood = members.stream()
-                .allMatch(member -> spoken >= member.versions().delegateMin()
-                        && spoken <= member.versions().delegateMax());
+                .allMatch(member -> current >= member.versions().delegateMin()
+                        && current <= member.versions().delegateMax());
         if (isUnderstood) {
             return false;
         }
-        int common = DelegateVersions.common(spoken, table.states(), members);
-        if (common != spoken) {
-            say(self().meta(), DelegateVersions.speaking(common, versions));
+        int common = DelegateVersions.common(current, table.states(), members);
+        if (common != current) {
+            announce(self().meta(), DelegateVersions.withDelegateVersion(common, versions));
         }
-        return common != spoken;
+        return common != current;
     }
 
-    private void say(Bytes meta, Versions versions) {
+    private void announce(Bytes meta, Versions versions) {
         if (leaving) {
             return;
         }
         incarnation = Incarnations.after(incarnation);
         NodeState before = self();
         var state = new NodeState(before.name(), before.address(), meta, incarnation, before.state(), versions);
-        become(state);
-        sayAlive(state);
+        store(state);
+        announceAlive(state);
         Member member = MemberTable.member(state);
         if (!MemberTable.member(before).equals(member)) {
             observer.updated(member);
@@ -282,25 +282,25 @@ final class Roster {
     }
 
     /** Announces that this member is leaving. {@code told} runs when the announcement reaches its retransmit limit. */
-    void leave(Runnable told) {
+    void leave(Runnable onSent) {
         leaving = true;
         NodeState state = with(self(), incarnation, State.LEFT);
-        become(state);
+        store(state);
         broadcasts.addOwn(
-                config.name(), MessageCodec.encode(new Dead(incarnation, config.name(), config.name())), told);
+                config.name(), MessageCodec.encode(new Dead(incarnation, config.name(), config.name())), onSent);
         observer.gone(MemberTable.member(state));
     }
 
     /** Refutes a false update about this member with a greater incarnation, and raises the local health score. */
     private void refute(long said) {
-        health.worse(1);
+        health.degrade(1);
         incarnation = Incarnations.after(Math.max(incarnation, said));
         NodeState state = with(self(), incarnation, State.ALIVE);
-        become(state);
-        sayAlive(state);
+        store(state);
+        announceAlive(state);
     }
 
-    private void sayAlive(NodeState self) {
+    private void announceAlive(NodeState self) {
         var alive = new Alive(self.incarnation(), self.name(), self.address(), self.meta(), self.versions());
         broadcasts.addOwn(self.name(), MessageCodec.encode(alive), null);
     }
@@ -322,7 +322,7 @@ final class Roster {
             drops.count(DropReason.TABLE_FULL, alive.node(), from);
         } else if (!isReachable(alive.address())) {
             drops.count(DropReason.ADDRESS, alive.node() + " at " + alive.address(), from);
-        } else if (!isSpoken(alive.versions())) {
+        } else if (!isValidRange(alive.versions())) {
             drops.count(DropReason.VERSIONS, alive.node() + " has versions " + alive.versions(), from);
         } else if (!Incarnations.plausibleAlive(alive.incarnation(), before, clock.currentTimeMillis())) {
             drops.count(DropReason.INCARNATION, alive.node() + " alive with incarnation " + alive.incarnation(), from);
@@ -351,7 +351,7 @@ final class Roster {
                 && !address.getAddress().isMulticastAddress();
     }
 
-    private static boolean isSpoken(Versions versions) {
+    private static boolean isValidRange(Versions versions) {
         return versions.protocolMin() > 0 && versions.protocolMin() <= versions.protocolMax();
     }
 
@@ -379,7 +379,7 @@ final class Roster {
         return new NodeState(known.name(), known.address(), known.meta(), incarnation, state, known.versions());
     }
 
-    private void become(NodeState state) {
+    private void store(NodeState state) {
         table.put(config.interner().apply(state), clock.nanoTime());
     }
 
@@ -389,7 +389,7 @@ final class Roster {
         }
     }
 
-    private void tellAlive(@Nullable NodeState before, NodeState now) {
+    private void notifyAlive(@Nullable NodeState before, NodeState now) {
         if (before == null || !MemberTable.isLive(before)) {
             changes++;
             observer.joined(MemberTable.member(now));

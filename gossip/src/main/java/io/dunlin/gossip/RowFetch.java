@@ -34,10 +34,10 @@ final class RowFetch {
     private static final int MAX_TRIES = 4;
 
     /** The time to wait for a response before trying another member. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(1);
 
     /** How long a late response is still accepted, so that slow links also make progress. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration LATE_RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
     /** The maximum number of timed-out requests whose responses are still accepted. */
     private static final int MAX_LATE = 64;
@@ -49,8 +49,8 @@ final class RowFetch {
 
     private final TablePeers peers;
     private final TableStore store;
-    private final Tidings tidings;
-    private final Map<String, Wanted> wanted = new LinkedHashMap<>();
+    private final Listener listener;
+    private final Map<String, PendingFetch> pending = new LinkedHashMap<>();
     private final Map<Long, Request> requests = new HashMap<>();
     private final Map<Long, Request> late = new HashMap<>();
     private final Map<String, Long> refusedUntil = new HashMap<>();
@@ -58,7 +58,7 @@ final class RowFetch {
     private boolean scheduled;
 
     /** Receives the results of fetches. */
-    interface Tidings {
+    interface Listener {
         /** Applies a range of an owner's rows from a response. */
         TableStore.Applied apply(RowRange range, boolean reset);
 
@@ -66,22 +66,22 @@ final class RowFetch {
         void caughtUp(String owner);
     }
 
-    private static final class Wanted {
+    private static final class PendingFetch {
         final Set<String> holders = new LinkedHashSet<>();
         long generation;
         long version;
         boolean announced;
-        boolean asked;
+        boolean requested;
         long notBefore;
         int tries;
     }
 
     private record Request(String holder, Map<String, Want> wants) {}
 
-    RowFetch(TablePeers peers, TableStore store, Tidings tidings) {
+    RowFetch(TablePeers peers, TableStore store, Listener listener) {
         this.peers = peers;
         this.store = store;
-        this.tidings = tidings;
+        this.listener = listener;
     }
 
     /**
@@ -101,11 +101,11 @@ final class RowFetch {
             }
             refusedUntil.remove(digest.owner());
         }
-        Wanted want = wanted.get(digest.owner());
+        PendingFetch want = pending.get(digest.owner());
         if (want == null) {
-            want = new Wanted();
+            want = new PendingFetch();
             want.notBefore = now + peers.jitter(grace.toNanos());
-            wanted.put(digest.owner(), want);
+            pending.put(digest.owner(), want);
         }
         if (digest.generation() > want.generation) {
             want.generation = digest.generation();
@@ -118,33 +118,33 @@ final class RowFetch {
             want.holders.add(holder);
         }
         want.announced |= announced;
-        askLater(grace.toNanos());
+        scheduleRequests(grace.toNanos());
     }
 
     /** Returns whether fetches are pending for many owners. */
     boolean isBusy() {
-        return wanted.size() > MAX_WANTS / 4;
+        return pending.size() > MAX_WANTS / 4;
     }
 
-    private void askLater(long nanos) {
+    private void scheduleRequests(long nanos) {
         if (!scheduled) {
             scheduled = true;
             peers.schedule(nanos, () -> {
                 scheduled = false;
-                ask();
+                sendRequests();
             });
         }
     }
 
-    private void ask() {
+    private void sendRequests() {
         long now = peers.nanoTime();
-        wanted.entrySet().removeIf(entry -> !entry.getValue().asked && isDone(entry.getKey(), entry.getValue()));
+        pending.entrySet().removeIf(entry -> !entry.getValue().requested && isDone(entry.getKey(), entry.getValue()));
         while (requests.size() < MAX_REQUESTS) {
             var wants = new LinkedHashMap<String, Want>();
             String holder = null;
-            for (var entry : wanted.entrySet()) {
-                Wanted want = entry.getValue();
-                if (want.asked || want.notBefore - now > 0) {
+            for (var entry : pending.entrySet()) {
+                PendingFetch want = entry.getValue();
+                if (want.requested || want.notBefore - now > 0) {
                     continue;
                 }
                 if (holder == null) {
@@ -155,7 +155,7 @@ final class RowFetch {
                 } else if (!want.holders.contains(holder) && !want.holders.isEmpty()) {
                     continue;
                 }
-                want.asked = true;
+                want.requested = true;
                 wants.put(entry.getKey(), wantOf(entry.getKey()));
                 if (wants.size() == MAX_WANTS) {
                     break;
@@ -166,8 +166,8 @@ final class RowFetch {
             }
             send(holder, wants);
         }
-        if (wanted.values().stream().anyMatch(want -> !want.asked)) {
-            askLater(BUSY_PAUSE.toNanos());
+        if (pending.values().stream().anyMatch(want -> !want.requested)) {
+            scheduleRequests(BUSY_PAUSE.toNanos());
         }
     }
 
@@ -180,9 +180,9 @@ final class RowFetch {
      * Picks the member to fetch from: usually a known holder, but sometimes the owner, to spread the load of members
      * that lack the same rows.
      */
-    private @Nullable String pick(String owner, Wanted want) {
-        boolean ownerIsThere = peers.isMember(owner);
-        if (ownerIsThere && peers.nextInt(4) == 0) {
+    private @Nullable String pick(String owner, PendingFetch want) {
+        boolean isOwnerLive = peers.isMember(owner);
+        if (isOwnerLive && peers.nextInt(4) == 0) {
             return owner;
         }
         var holders = want.holders.stream().filter(peers::isMember).toList();
@@ -193,7 +193,7 @@ final class RowFetch {
         if (any != null) {
             return any.name();
         }
-        return ownerIsThere ? owner : null;
+        return isOwnerLive ? owner : null;
     }
 
     private void send(String holder, Map<String, Want> wants) {
@@ -201,7 +201,7 @@ final class RowFetch {
         var request = new Request(holder, wants);
         requests.put(number, request);
         var fetch = new Fetch(peers.localName(), number, List.copyOf(wants.values()));
-        peers.schedule(PATIENCE.toNanos(), () -> failed(number));
+        peers.schedule(RETRY_TIMEOUT.toNanos(), () -> failed(number));
         peers.send(holder, TableCodec.encode(fetch), sent -> {
             if (!sent) {
                 failed(number);
@@ -212,11 +212,11 @@ final class RowFetch {
     private void failed(long number) {
         Request request = requests.remove(number);
         if (request != null) {
-            end(request, false, 0);
-            askLater(BUSY_PAUSE.toNanos());
+            complete(request, false, 0);
+            scheduleRequests(BUSY_PAUSE.toNanos());
             if (late.size() < MAX_LATE) {
                 late.put(number, request);
-                peers.schedule(TIMEOUT.toNanos(), () -> late.remove(number));
+                peers.schedule(LATE_RESPONSE_TIMEOUT.toNanos(), () -> late.remove(number));
             }
         }
     }
@@ -225,8 +225,8 @@ final class RowFetch {
         Request request = requests.get(busy.request());
         if (request != null && request.holder.equals(busy.sender())) {
             requests.remove(busy.request());
-            end(request, true, peers.jitter(BUSY_PAUSE.toNanos()));
-            askLater(BUSY_PAUSE.toNanos());
+            complete(request, true, peers.jitter(BUSY_PAUSE.toNanos()));
+            scheduleRequests(BUSY_PAUSE.toNanos());
         }
     }
 
@@ -243,35 +243,35 @@ final class RowFetch {
             Want want = request.wants.get(range.owner());
             if (want != null) {
                 boolean reset = range.from() == 0 && want.since() > 0 && range.generation() == want.generation();
-                switch (tidings.apply(range, reset)) {
+                switch (listener.apply(range, reset)) {
                     case NEWS -> progress = true;
                     case KNOWN -> {}
                     case REFUSED -> {
                         refusedUntil.put(range.owner(), peers.nanoTime() + REFUSED_PAUSE.toNanos());
-                        wanted.remove(range.owner());
+                        pending.remove(range.owner());
                     }
                 }
             }
         }
         if (!isLate) {
-            end(request, progress, 0);
+            complete(request, progress, 0);
         }
-        ask();
+        sendRequests();
     }
 
     /** Completes a request. If it made no progress, its holder is dropped so that another member is tried. */
-    private void end(Request request, boolean progress, long pauseNanos) {
+    private void complete(Request request, boolean progress, long pauseNanos) {
         for (String owner : request.wants.keySet()) {
-            Wanted want = wanted.get(owner);
+            PendingFetch want = pending.get(owner);
             if (want == null) {
                 continue;
             }
-            want.asked = false;
+            want.requested = false;
             want.notBefore = peers.nanoTime() + pauseNanos;
             if (isDone(owner, want)) {
-                wanted.remove(owner);
+                pending.remove(owner);
                 if (want.announced) {
-                    tidings.caughtUp(owner);
+                    listener.caughtUp(owner);
                 }
             } else if (progress) {
                 want.tries = 0;
@@ -279,13 +279,13 @@ final class RowFetch {
                 want.holders.remove(request.holder);
                 want.tries++;
                 if (want.tries == MAX_TRIES) {
-                    wanted.remove(owner);
+                    pending.remove(owner);
                 }
             }
         }
     }
 
-    private boolean isDone(String owner, Wanted want) {
+    private boolean isDone(String owner, PendingFetch want) {
         return !peers.isMember(owner) || !store.lacks(owner, want.generation, want.version);
     }
 }

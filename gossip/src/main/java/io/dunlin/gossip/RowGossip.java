@@ -22,10 +22,10 @@ import java.util.function.Consumer;
  */
 final class RowGossip {
     /** The window within which local changes are coalesced into one message. */
-    private static final Duration COALESCED = Duration.ofMillis(2);
+    private static final Duration COALESCE_WINDOW = Duration.ofMillis(2);
 
     /** The minimum interval between announcements. */
-    private static final Duration ANNOUNCED = Duration.ofMillis(50);
+    private static final Duration ANNOUNCE_INTERVAL = Duration.ofMillis(50);
 
     /** The maximum number of update messages sent at once. Larger changes are announced instead. */
     private static final int MAX_BURST = 16;
@@ -34,23 +34,23 @@ final class RowGossip {
      * The number of members to which an update is pushed immediately. They can relay it without waiting for the next
      * gossip interval.
      */
-    private static final int EAGER = 3;
+    private static final int EAGER_FANOUT = 3;
 
     /** The rate limit for immediate pushes, in packets per second. {@link #EAGER_BURST} is the burst size. */
     private static final int EAGER_RATE = 150;
 
     private static final int EAGER_BURST = 60;
 
-    private static final int QUEUED = 1024;
+    private static final int QUEUE_CAPACITY = 1024;
 
     private final TablePeers peers;
     private final TableStore store;
-    private final NewsQueue own = new NewsQueue(QUEUED);
-    private final NewsQueue relayed = new NewsQueue(QUEUED);
+    private final RetransmitQueue own = new RetransmitQueue(QUEUE_CAPACITY);
+    private final RetransmitQueue relayed = new RetransmitQueue(QUEUE_CAPACITY);
     private final Set<String> toAnnounce = new LinkedHashSet<>();
 
-    private long toldGeneration;
-    private long toldVersion;
+    private long sentGeneration;
+    private long sentVersion;
     private boolean collecting;
     private boolean announcing;
     private long eagerTokens = EAGER_BURST;
@@ -66,24 +66,24 @@ final class RowGossip {
     void localChanged() {
         if (!collecting) {
             collecting = true;
-            peers.schedule(COALESCED.toNanos(), this::collect);
+            peers.schedule(COALESCE_WINDOW.toNanos(), this::collect);
         }
     }
 
     private void collect() {
         collecting = false;
         OwnerRows local = store.local();
-        if (toldGeneration == local.generation()) {
+        if (sentGeneration == local.generation()) {
             List<byte[]> messages = messages(local);
-            messages.forEach(message -> tell(own, message));
+            messages.forEach(message -> disseminate(own, message));
             if (messages.isEmpty()) {
                 announce(local.owner());
             }
         } else {
             announce(local.owner());
         }
-        toldGeneration = local.generation();
-        toldVersion = local.version();
+        sentGeneration = local.generation();
+        sentVersion = local.version();
     }
 
     /**
@@ -91,12 +91,12 @@ final class RowGossip {
      * too large.
      */
     private List<byte[]> messages(OwnerRows local) {
-        int room = peers.maxPacketMessage() - TableCodec.updateSize(local.owner());
+        int space = peers.maxPacketMessage() - TableCodec.updateSize(local.owner());
         var messages = new ArrayList<byte[]>();
-        long told = toldVersion;
-        while (told < local.version()) {
-            RowRange range = local.range(new Want(local.owner(), local.generation(), told, told), room);
-            if (range == null || range.from() != told || messages.size() == MAX_BURST) {
+        long sent = sentVersion;
+        while (sent < local.version()) {
+            RowRange range = local.range(new Want(local.owner(), local.generation(), sent, sent), space);
+            if (range == null || range.from() != sent || messages.size() == MAX_BURST) {
                 return List.of();
             }
             byte[] message = TableCodec.encode(new Update(range));
@@ -104,7 +104,7 @@ final class RowGossip {
                 return List.of();
             }
             messages.add(message);
-            told = range.to();
+            sent = range.to();
         }
         return messages;
     }
@@ -112,7 +112,7 @@ final class RowGossip {
     /** Relays an update that was new to this member. */
     void relay(byte[] update) {
         if (update.length <= peers.maxPacketMessage()) {
-            tell(relayed, update);
+            disseminate(relayed, update);
         }
     }
 
@@ -120,7 +120,7 @@ final class RowGossip {
     void announce(String owner) {
         if (toAnnounce.add(owner) && !announcing) {
             announcing = true;
-            peers.schedule(ANNOUNCED.toNanos(), this::announceAll);
+            peers.schedule(ANNOUNCE_INTERVAL.toNanos(), this::announceAll);
         }
     }
 
@@ -135,47 +135,47 @@ final class RowGossip {
             }
             int size = TableCodec.digestSize(replica.digest());
             if (left < size) {
-                tellDigests(digests);
+                sendDigests(digests);
                 left = peers.maxPacketMessage() - TableCodec.digestsSize(peers.localName());
             }
             digests.add(replica.digest());
             left -= size;
         }
-        tellDigests(digests);
+        sendDigests(digests);
         toAnnounce.clear();
     }
 
-    private void tellDigests(List<OwnerDigest> digests) {
+    private void sendDigests(List<OwnerDigest> digests) {
         if (!digests.isEmpty()) {
-            tell(own, TableCodec.encode(new Digests(peers.localName(), 0, digests)));
+            disseminate(own, TableCodec.encode(new Digests(peers.localName(), 0, digests)));
             digests.clear();
         }
     }
 
-    private void tell(NewsQueue queue, byte[] message) {
-        queue.add(message, tellAtOnce(message), peers.nanoTime());
+    private void disseminate(RetransmitQueue queue, byte[] message) {
+        queue.add(message, pushEagerly(message), peers.nanoTime());
     }
 
     /** Pushes a message immediately to a few random members, and returns their number. */
-    private int tellAtOnce(byte[] message) {
+    private int pushEagerly(byte[] message) {
         long now = peers.nanoTime();
         long earned = (now - eagerSince) * EAGER_RATE / Duration.ofSeconds(1).toNanos();
         if (earned > 0) {
             eagerTokens = Math.min(EAGER_BURST, eagerTokens + earned);
             eagerSince = now;
         }
-        if (eagerTokens < EAGER) {
+        if (eagerTokens < EAGER_FANOUT) {
             return 0;
         }
-        var told = new HashSet<String>();
-        for (int i = 0; i < 2 * EAGER && told.size() < EAGER; i++) {
+        var sent = new HashSet<String>();
+        for (int i = 0; i < 2 * EAGER_FANOUT && sent.size() < EAGER_FANOUT; i++) {
             Member member = peers.random();
-            if (member != null && told.add(member.name())) {
+            if (member != null && sent.add(member.name())) {
                 peers.sendPacket(member, message);
             }
         }
-        eagerTokens -= told.size();
-        return told.size();
+        eagerTokens -= sent.size();
+        return sent.size();
     }
 
     /**
@@ -185,7 +185,7 @@ final class RowGossip {
     void fill(int overhead, int space, Consumer<byte[]> out) {
         // In a large cluster, use half of membership's retransmit limit: anti-entropy repairs any gaps within a second
         // or two.
-        int limit = Math.max(2 * EAGER, peers.retransmitLimit() / 2);
+        int limit = Math.max(2 * EAGER_FANOUT, peers.retransmitLimit() / 2);
         long now = peers.nanoTime();
         int others = relayed.isEmpty() ? 0 : space / 3;
         int left = own.take(overhead, space - others, limit, now, out) + others;

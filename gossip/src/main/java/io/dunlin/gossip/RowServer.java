@@ -20,7 +20,7 @@ final class RowServer {
     private static final int MAX_SERVED = 8;
 
     /** The space needed for the longest entry and its range header, in bytes. */
-    private static final int LEAST_ROOM = TableCodec.MAX_VALUE + TableCodec.MAX_KEY + TableCodec.MAX_TABLE + 512;
+    private static final int MIN_SPACE = TableCodec.MAX_VALUE + TableCodec.MAX_KEY + TableCodec.MAX_TABLE + 512;
 
     private final TablePeers peers;
     private final TableStore store;
@@ -46,20 +46,20 @@ final class RowServer {
 
     private Rows answer(Fetch fetch) {
         var ranges = new ArrayList<RowRange>();
-        int room = TableCodec.MAX_ROWS;
+        int space = TableCodec.MAX_ROWS;
         for (Want want : fetch.wants()) {
             Replica replica = store.replica(want.owner());
             if (replica == null) {
                 continue;
             }
-            RowRange range = replica.rows().range(want, room - TableCodec.rangeSize(want.owner()));
+            RowRange range = replica.rows().range(want, space - TableCodec.rangeSize(want.owner()));
             if (range != null) {
                 ranges.add(range);
-                room -= TableCodec.rangeSize(want.owner());
+                space -= TableCodec.rangeSize(want.owner());
                 for (Entry entry : range.entries()) {
-                    room -= TableCodec.entrySize(entry);
+                    space -= TableCodec.entrySize(entry);
                 }
-                if (room < LEAST_ROOM) {
+                if (space < MIN_SPACE) {
                     break;
                 }
             }

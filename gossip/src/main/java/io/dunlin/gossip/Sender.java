@@ -22,8 +22,8 @@ record Sender(
     }
 
     /** Returns a copy with the name and address that the sender stated in its message. */
-    Sender as(Source said) {
-        InetSocketAddress there = said.address();
-        return new Sender(there == null ? address : there, key, said.node());
+    Sender as(Source source) {
+        InetSocketAddress there = source.address();
+        return new Sender(there == null ? address : there, key, source.node());
     }
 }

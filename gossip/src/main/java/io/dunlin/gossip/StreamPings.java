@@ -15,10 +15,10 @@ final class StreamPings {
 
     private final Transport transport;
     private final StreamCodec streams;
-    private final KeyChoice keys;
+    private final KeySelector keys;
     private final Roster roster;
 
-    StreamPings(Transport transport, StreamCodec streams, KeyChoice keys, Roster roster) {
+    StreamPings(Transport transport, StreamCodec streams, KeySelector keys, Roster roster) {
         this.transport = transport;
         this.streams = streams;
         this.keys = keys;

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 final class Suspicions {
     private final Clock clock;
     private final Profile profile;
-    private final PauseWatch pauses;
+    private final PauseDetector pauses;
     private final Consumer<String> expired;
     private final Map<String, Running> byName = new HashMap<>();
 
@@ -18,7 +18,7 @@ final class Suspicions {
      *
      * @param expired receives the name of each member whose suspicion was not refuted in time
      */
-    Suspicions(Clock clock, Profile profile, PauseWatch pauses, Consumer<String> expired) {
+    Suspicions(Clock clock, Profile profile, PauseDetector pauses, Consumer<String> expired) {
         this.clock = clock;
         this.profile = profile;
         this.pauses = pauses;
@@ -35,7 +35,7 @@ final class Suspicions {
         }
     }
 
-    void begin(String name, String accuser, int members) {
+    void start(String name, String accuser, int members) {
         var running = new Running(new Suspicion(profile, accuser, members, clock.nanoTime()));
         byName.put(name, running);
         arm(name, running, running.suspicion.deadlineNanos());
@@ -52,7 +52,7 @@ final class Suspicions {
     }
 
     /** Cancels the suspicion of a member that has refuted it, died or left. */
-    void end(String name) {
+    void cancel(String name) {
         Running running = byName.remove(name);
         if (running != null) {
             running.timer.cancel();
@@ -66,7 +66,7 @@ final class Suspicions {
     }
 
     private void fire(String name, Running running) {
-        if (pauses.stoodStill(running.dueNanos)) {
+        if (pauses.wasPaused(running.dueNanos)) {
             // After a local pause, the refutation may still be unread in the socket buffer.
             arm(name, running, clock.nanoTime() + profile.probeInterval().toNanos());
             return;

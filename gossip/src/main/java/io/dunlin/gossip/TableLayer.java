@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * serves fetch requests. Messages and push/pull state of other applications are ignored.
  */
 final class TableLayer implements Layer {
-    private static final Duration PRUNED = Duration.ofSeconds(10);
+    private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(10);
 
     /** The minimum interval between new generations started in response to forged updates about this member. */
-    private static final Duration LIFE = Duration.ofSeconds(1);
+    private static final Duration MIN_GENERATION_INTERVAL = Duration.ofSeconds(1);
 
     private final String localName;
     private final Clock clock;
@@ -43,7 +43,7 @@ final class TableLayer implements Layer {
     private long refused;
     private long contradictions;
     private long superseded;
-    private long livesSince;
+    private long generationStartNanos;
 
     /** The components that communicate with peers, created by {@link #start}. */
     private record Running(
@@ -123,7 +123,7 @@ final class TableLayer implements Layer {
     public void start(Membership membership) {
         var peers = new TablePeers(membership, store, random);
         var gossip = new RowGossip(peers, store);
-        var fetch = new RowFetch(peers, store, new RowFetch.Tidings() {
+        var fetch = new RowFetch(peers, store, new RowFetch.Listener() {
             @Override
             public TableStore.Applied apply(RowRange range, boolean reset) {
                 return TableLayer.this.apply(range, reset);
@@ -134,27 +134,27 @@ final class TableLayer implements Layer {
                 gossip.announce(owner);
             }
         });
-        var sync = new TableSync(peers, store, fetch, new TableSync.Finds() {
+        var sync = new TableSync(peers, store, fetch, new TableSync.Listener() {
             @Override
             public void apply(RowRange range) {
                 TableLayer.this.apply(range, false);
             }
 
             @Override
-            public void outlived(long generation) {
-                beginAnew(generation);
+            public void superseded(long generation) {
+                startNewGeneration(generation);
             }
 
             @Override
             public void contradicted(String owner, boolean fromOwner) {
                 contradictions++;
                 if (fromOwner) {
-                    store.distrust(owner);
+                    store.refetch(owner);
                 }
             }
         });
         running = new Running(membership, peers, gossip, fetch, sync, new RowServer(peers, store));
-        livesSince = clock.nanoTime();
+        generationStartNanos = clock.nanoTime();
         // Announce the new generation, which invalidates the rows of earlier ones.
         gossip.localChanged();
         prune();
@@ -172,7 +172,7 @@ final class TableLayer implements Layer {
             store.prune(clock.nanoTime());
             publishStats();
         } finally { // reschedule even after a failure
-            clock.schedule(PRUNED.toNanos(), this::prune);
+            clock.schedule(PRUNE_INTERVAL.toNanos(), this::prune);
         }
     }
 
@@ -207,7 +207,7 @@ final class TableLayer implements Layer {
             OwnerRows own = store.local();
             if (range.generation() > own.generation()
                     || (range.generation() == own.generation() && range.to() > own.version())) {
-                beginAnew(range.generation());
+                startNewGeneration(range.generation());
             }
             return;
         }
@@ -227,12 +227,13 @@ final class TableLayer implements Layer {
         return applied;
     }
 
-    private void beginAnew(long generation) {
+    private void startNewGeneration(long generation) {
         long now = clock.nanoTime();
-        if ((superseded > 0 && now - livesSince < LIFE.toNanos()) || generation == Long.MAX_VALUE) {
+        if ((superseded > 0 && now - generationStartNanos < MIN_GENERATION_INTERVAL.toNanos())
+                || generation == Long.MAX_VALUE) {
             return;
         }
-        livesSince = now;
+        generationStartNanos = now;
         superseded++;
         store.supersede(Math.max(generation + 1, clock.currentTimeMillis()), now);
         running().gossip.localChanged();
@@ -240,14 +241,14 @@ final class TableLayer implements Layer {
 
     @Override
     public void gossip(@Nullable String to, int overhead, int space, Consumer<byte[]> out) {
-        if (to != null && running().peers.reads(to)) {
+        if (to != null && running().peers.supportsTables(to)) {
             running().gossip.fill(overhead, space, out);
         }
     }
 
     @Override
     public byte[] localState(boolean join, List<Member> to) {
-        boolean isRead = !to.isEmpty() && to.stream().allMatch(running().peers::reads);
+        boolean isRead = !to.isEmpty() && to.stream().allMatch(running().peers::supportsTables);
         return !isRead ? new byte[0] : TableCodec.encode(running().sync.buckets());
     }
 

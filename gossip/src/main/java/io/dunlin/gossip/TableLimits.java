@@ -28,8 +28,8 @@ public record TableLimits(
     public static final TableLimits DEFAULT =
             new TableLimits(250_000, 1_000_000, 256L << 20, 4096, Duration.ofMinutes(10), Duration.ofHours(1));
 
-    private static final int HEAP_FOR_ROW = 1024;
-    private static final int BYTES_SHARE = 4;
+    private static final int HEAP_PER_ROW = 1024;
+    private static final int HEAP_DIVISOR = 4;
 
     public TableLimits {
         if (rowsPerOwner < 1 || rows < rowsPerOwner || bytes < 1 || removals < 0) {
@@ -41,11 +41,11 @@ public record TableLimits(
 
     /** Returns these limits capped to what fits in a heap of {@code maxHeap} bytes. */
     TableLimits within(long maxHeap) {
-        int most = Math.clamp(maxHeap / HEAP_FOR_ROW, 1, rows);
+        int maxRows = Math.clamp(maxHeap / HEAP_PER_ROW, 1, rows);
         return new TableLimits(
-                Math.min(rowsPerOwner, most),
-                most,
-                Math.clamp(maxHeap / BYTES_SHARE, 1, bytes),
+                Math.min(rowsPerOwner, maxRows),
+                maxRows,
+                Math.clamp(maxHeap / HEAP_DIVISOR, 1, bytes),
                 removals,
                 removalsKept,
                 absentKept);

@@ -69,7 +69,7 @@ final class TablePeers {
             if (member == null) {
                 return null;
             }
-            if (reads(member)) {
+            if (supportsTables(member)) {
                 return member;
             }
         }
@@ -82,13 +82,13 @@ final class TablePeers {
      * them as errors. Members of version 0.1.0 do not advertise table support, so any member known to own table state
      * also qualifies.
      */
-    boolean reads(Member member) {
-        return DelegateVersions.readsTables(member.versions()) || store.isPresent(member.name());
+    boolean supportsTables(Member member) {
+        return DelegateVersions.supportsTables(member.versions()) || store.isPresent(member.name());
     }
 
-    boolean reads(String name) {
+    boolean supportsTables(String name) {
         Member member = membership.member(name);
-        return member != null && reads(member);
+        return member != null && supportsTables(member);
     }
 
     /** Sends a message in a packet if it fits, and otherwise over a stream. Does nothing if there is no such member. */

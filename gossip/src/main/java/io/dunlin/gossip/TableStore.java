@@ -26,23 +26,23 @@ final class TableStore {
     private final String localName;
     private final TableLimits limits;
     private final Map<String, TableView> views = new ConcurrentHashMap<>();
-    private final Map<String, Known> owners = new HashMap<>();
+    private final Map<String, OwnerState> owners = new HashMap<>();
     /** The time at which each absent owner became absent, in nanoseconds, oldest first. */
     private final LinkedHashMap<String, Long> absent = new LinkedHashMap<>();
 
     private final long[] buckets = new long[TableMessage.BUCKETS];
-    private final Known local;
+    private final OwnerState local;
     private long rows;
     private long bytes;
 
     /** The state of one owner, across its generations. */
-    private static final class Known {
+    private static final class OwnerState {
         Replica replica;
         boolean present;
         /** The owner's contribution to the hash of its bucket. */
         long share;
 
-        Known(Replica replica) {
+        OwnerState(Replica replica) {
             this.replica = replica;
         }
 
@@ -62,10 +62,10 @@ final class TableStore {
     TableStore(String localName, long generation, TableLimits limits) {
         this.localName = localName;
         this.limits = limits;
-        this.local = new Known(fresh(localName, generation));
+        this.local = new OwnerState(fresh(localName, generation));
         local.present = true;
         owners.put(localName, local);
-        reckon(local);
+        updateBucketHash(local);
     }
 
     /** Returns the view of the named table. Thread-safe. */
@@ -81,13 +81,13 @@ final class TableStore {
     /** Returns the replica of a member's rows, or null if none were received or they were purged. */
     @Nullable
     Replica replica(String name) {
-        Known known = owners.get(name);
+        OwnerState known = owners.get(name);
         return known == null ? null : known.replica;
     }
 
     /** Returns whether the local replica of an owner's rows is behind the given generation and version. */
     boolean lacks(String owner, long generation, long version) {
-        Known known = owners.get(owner);
+        OwnerState known = owners.get(owner);
         return known == null || known.replica.lacks(generation, version);
     }
 
@@ -97,7 +97,7 @@ final class TableStore {
 
     /** Returns whether a member is live and known to use tables. */
     boolean isPresent(String name) {
-        Known known = owners.get(name);
+        OwnerState known = owners.get(name);
         return known != null && known.present;
     }
 
@@ -109,7 +109,7 @@ final class TableStore {
     String randomPresent(RandomGenerator random) {
         String found = null;
         int count = 0;
-        for (Known known : owners.values()) {
+        for (OwnerState known : owners.values()) {
             if (known.present && known != local && random.nextInt(++count) == 0) {
                 found = known.rows().owner();
             }
@@ -162,7 +162,7 @@ final class TableStore {
         long bytesBefore = local.rows().bytes();
         local.rows().write(table, key, value, nowNanos, (before, after) -> show(before, after, Cause.REMOVED));
         count(local.rows().size() - rowsBefore, local.rows().bytes() - bytesBefore);
-        reckon(local);
+        updateBucketHash(local);
     }
 
     /**
@@ -181,7 +181,7 @@ final class TableStore {
                             (_, after) -> show(row, after, Cause.REMOVED));
         }
         local.replica = renewed;
-        reckon(local);
+        updateBucketHash(local);
     }
 
     /** Applies a range received from a peer. See {@link Replica#apply} for {@code reset}. */
@@ -189,35 +189,35 @@ final class TableStore {
         if (range.owner().equals(localName)) {
             return Applied.KNOWN;
         }
-        Known known = owners.get(range.owner());
+        OwnerState known = owners.get(range.owner());
         if (known != null && range.generation() < known.rows().generation()) {
             return Applied.KNOWN;
         }
-        if (!makeRoom(known, range)) {
+        if (!ensureCapacity(known, range)) {
             return Applied.REFUSED;
         }
         if (known == null) {
             // A replica always starts at version 0, whichever range arrives first.
-            known = new Known(fresh(range.owner(), range.generation()));
+            known = new OwnerState(fresh(range.owner(), range.generation()));
             owners.put(range.owner(), known);
-            leavePresence(known, nowNanos);
+            markAbsent(known, nowNanos);
         }
-        Known owner = known;
+        OwnerState owner = known;
         long rowsBefore = owner.replica.size();
         long bytesBefore = owner.replica.bytes();
-        boolean news = owner.replica.apply(range, reset, nowNanos, (before, after) -> {
+        boolean changed = owner.replica.apply(range, reset, nowNanos, (before, after) -> {
             if (owner.present) {
                 show(before, after, Cause.REMOVED);
             }
         });
         count(owner.replica.size() - rowsBefore, owner.replica.bytes() - bytesBefore);
-        reckon(owner);
-        return news ? Applied.NEWS : Applied.KNOWN;
+        updateBucketHash(owner);
+        return changed ? Applied.NEWS : Applied.KNOWN;
     }
 
     /** Starts a full transfer of an owner's rows, because an authoritative digest contradicts the local replica. */
-    void distrust(String name) {
-        Known known = owners.get(name);
+    void refetch(String name) {
+        OwnerState known = owners.get(name);
         if (known != null && known != local) {
             long rowsBefore = known.replica.size();
             long bytesBefore = known.replica.bytes();
@@ -230,41 +230,41 @@ final class TableStore {
      * Marks a member as present and makes its rows visible. Members that have never sent table data are not tracked.
      */
     void joined(String name) {
-        Known known = owners.get(name);
+        OwnerState known = owners.get(name);
         if (known != null && !known.present) {
             known.present = true;
             absent.remove(name);
             known.rows().rows().forEach(row -> show(null, row, Cause.REMOVED));
-            tellForgotten(name);
-            reckon(known);
+            notifyForgotten(name);
+            updateBucketHash(known);
         }
     }
 
     void failed(String name, long nowNanos) {
-        Known known = owners.get(name);
+        OwnerState known = owners.get(name);
         if (known != null && known.present && known != local) {
             hide(known, Cause.OWNER_FAILED);
-            leavePresence(known, nowNanos);
-            reckon(known);
+            markAbsent(known, nowNanos);
+            updateBucketHash(known);
         }
     }
 
     void left(String name) {
-        Known known = owners.get(name);
+        OwnerState known = owners.get(name);
         if (known != null && known != local) {
             hide(known, Cause.OWNER_LEFT);
             forget(name);
         }
     }
 
-    private void hide(Known known, Cause cause) {
+    private void hide(OwnerState known, Cause cause) {
         if (known.present) {
             known.rows().rows().forEach(row -> show(row, null, cause));
             known.present = false;
         }
     }
 
-    private void leavePresence(Known known, long nowNanos) {
+    private void markAbsent(OwnerState known, long nowNanos) {
         absent.put(known.rows().owner(), nowNanos);
         while (absent.size() > MAX_ABSENT) {
             forget(absent.firstEntry().getKey());
@@ -272,9 +272,9 @@ final class TableStore {
     }
 
     private void forget(String name) {
-        Known known = owners.remove(name);
+        OwnerState known = owners.remove(name);
         if (absent.remove(name) != null) {
-            tellForgotten(name);
+            notifyForgotten(name);
         }
         if (known != null) {
             count(-known.replica.size(), -known.replica.bytes());
@@ -286,13 +286,13 @@ final class TableStore {
      * Notifies watchers that no more hidden rows of an absent member will reappear, because it has returned or has been
      * purged.
      */
-    private void tellForgotten(String name) {
+    private void notifyForgotten(String name) {
         views.values().forEach(view -> view.forgot(name));
     }
 
     /** Discards expired tombstones and the rows of members that did not return. Must be called periodically. */
     void prune(long nowNanos) {
-        for (Known known : owners.values()) {
+        for (OwnerState known : owners.values()) {
             known.replica.prune(nowNanos);
         }
         while (!absent.isEmpty()
@@ -306,8 +306,8 @@ final class TableStore {
      * Returns whether the rows in {@code range} fit within the limits. Evicts the rows of absent members if necessary,
      * longest absent first.
      */
-    private boolean makeRoom(@Nullable Known known, RowRange range) {
-        OwnerRows held = known == null ? null : known.replica.taker(range);
+    private boolean ensureCapacity(@Nullable OwnerState known, RowRange range) {
+        OwnerRows held = known == null ? null : known.replica.targetFor(range);
         int newRows = 0;
         long newBytes = 0;
         for (var entry : range.entries()) {
@@ -322,16 +322,16 @@ final class TableStore {
             return false;
         }
         while (rows + newRows > limits.rows() || bytes + newBytes > limits.bytes()) {
-            String longestGone = longestGoneBut(range.owner());
-            if (longestGone == null) {
+            String longestAbsent = longestAbsentExcept(range.owner());
+            if (longestAbsent == null) {
                 return false;
             }
-            forget(longestGone);
+            forget(longestAbsent);
         }
         return true;
     }
 
-    private @Nullable String longestGoneBut(String owner) {
+    private @Nullable String longestAbsentExcept(String owner) {
         for (String name : absent.keySet()) {
             if (!name.equals(owner)) {
                 return name;
@@ -359,7 +359,7 @@ final class TableStore {
     }
 
     /** Recomputes the owner's contribution to the hash of its bucket. */
-    private void reckon(Known known) {
+    private void updateBucketHash(OwnerState known) {
         long share = 0;
         if (known.present) {
             OwnerDigest digest = known.rows().digest();
@@ -408,7 +408,7 @@ final class TableStore {
         for (int i = 0; i < buckets.length; i++) {
             digests.add(new ArrayList<>(0));
         }
-        for (Known known : owners.values()) {
+        for (OwnerState known : owners.values()) {
             int bucket = bucket(known.rows().owner());
             if (known.present && (mask >>> bucket & 1) != 0) {
                 digests.get(bucket).add(known.rows().digest());

@@ -25,7 +25,7 @@ final class TableSync {
      * The delay before a comparison that follows a membership change, when peers may have updates that this member
      * missed.
      */
-    private static final Duration SOON = Duration.ofMillis(200);
+    private static final Duration REJOIN_DELAY = Duration.ofMillis(200);
 
     /** The delay before fetching an update that gossip may still deliver. */
     private static final Duration GRACE = Duration.ofMillis(400);
@@ -34,24 +34,24 @@ final class TableSync {
      * The delay before fetching an update that gossip will not deliver. It only keeps members from fetching
      * simultaneously.
      */
-    private static final Duration AT_ONCE = Duration.ofMillis(20);
+    private static final Duration IMMEDIATE_DELAY = Duration.ofMillis(20);
 
     /** The largest version gap that gossip is still expected to close. */
-    private static final long GOSSIPED = 16;
+    private static final long MAX_GOSSIP_LAG = 16;
 
     private final TablePeers peers;
     private final TableStore store;
     private final RowFetch fetch;
-    private final Finds finds;
+    private final Listener listener;
     private boolean soon;
 
     /** Receives the findings of a comparison other than missing rows. */
-    interface Finds {
+    interface Listener {
         /** Applies an empty range that registers an owner or generation known only to the peer. */
         void apply(RowRange range);
 
         /** Called when a peer reports a generation or version of this member that it never had. */
-        void outlived(long generation);
+        void superseded(long generation);
 
         /**
          * Called when two digests of an owner have equal versions but different hashes. {@code fromOwner} is true if
@@ -60,11 +60,11 @@ final class TableSync {
         void contradicted(String owner, boolean fromOwner);
     }
 
-    TableSync(TablePeers peers, TableStore store, RowFetch fetch, Finds finds) {
+    TableSync(TablePeers peers, TableStore store, RowFetch fetch, Listener listener) {
         this.peers = peers;
         this.store = store;
         this.fetch = fetch;
-        this.finds = finds;
+        this.listener = listener;
         peers.schedule(INTERVAL.toNanos(), this::compareRegularly);
     }
 
@@ -90,7 +90,7 @@ final class TableSync {
     void compareSoon() {
         if (!soon) {
             soon = true;
-            peers.schedule(SOON.toNanos(), () -> {
+            peers.schedule(REJOIN_DELAY.toNanos(), () -> {
                 soon = false;
                 compare();
             });
@@ -133,10 +133,10 @@ final class TableSync {
     }
 
     void digests(Digests theirs) {
-        var told = new HashSet<String>();
+        var received = new HashSet<String>();
         var lacking = new ArrayList<OwnerDigest>();
         for (OwnerDigest digest : theirs.digests()) {
-            told.add(digest.owner());
+            received.add(digest.owner());
             compare(theirs, digest, lacking);
         }
         if (theirs.buckets() == 0) {
@@ -144,12 +144,12 @@ final class TableSync {
         }
         for (List<OwnerDigest> bucket : store.digests(theirs.buckets())) {
             for (OwnerDigest digest : bucket) {
-                if (!told.contains(digest.owner())) {
+                if (!received.contains(digest.owner())) {
                     lacking.add(digest);
                 }
             }
         }
-        tell(theirs.sender(), lacking);
+        sendDigests(theirs.sender(), lacking);
     }
 
     private void compare(Digests theirs, OwnerDigest digest, List<OwnerDigest> lacking) {
@@ -158,42 +158,45 @@ final class TableSync {
         if (digest.owner().equals(peers.localName())) {
             OwnerDigest own = store.local().digest();
             if (own.isBehind(digest)) {
-                finds.outlived(digest.generation());
+                listener.superseded(digest.generation());
             } else if (digest.isBehind(own) || digest.contradicts(own)) {
                 lacking.add(own);
                 if (theirs.buckets() == 0 && digest.contradicts(own)) {
-                    tell(theirs.sender(), List.of(own));
+                    sendDigests(theirs.sender(), List.of(own));
                 }
             }
         } else if (!peers.isMember(digest.owner())) {
             return;
         } else if (known == null || (digest.version() == 0 && known.isBehind(digest))) {
-            finds.apply(new RowRange(digest.owner(), digest.generation(), 0, 0, 0, 0, List.of()));
+            listener.apply(new RowRange(digest.owner(), digest.generation(), 0, 0, 0, 0, List.of()));
             if (digest.version() > 0) {
-                fetch.want(digest, theirs.sender(), theirs.buckets() == 0, AT_ONCE);
+                fetch.want(digest, theirs.sender(), theirs.buckets() == 0, IMMEDIATE_DELAY);
             }
         } else if (known.isBehind(digest)) {
-            boolean little =
-                    known.generation() == digest.generation() && digest.version() - known.version() <= GOSSIPED;
+            boolean isSmallGap =
+                    known.generation() == digest.generation() && digest.version() - known.version() <= MAX_GOSSIP_LAG;
             boolean announced = theirs.buckets() == 0;
-            fetch.want(digest, theirs.sender(), announced, little && !announced ? GRACE : AT_ONCE);
+            fetch.want(digest, theirs.sender(), announced, isSmallGap && !announced ? GRACE : IMMEDIATE_DELAY);
         } else if (digest.isBehind(known)) {
             lacking.add(known);
         } else if (digest.contradicts(known)) {
             boolean fromOwner = digest.owner().equals(theirs.sender());
-            finds.contradicted(digest.owner(), fromOwner);
+            listener.contradicted(digest.owner(), fromOwner);
             if (fromOwner) {
-                fetch.want(digest, theirs.sender(), false, AT_ONCE);
+                fetch.want(digest, theirs.sender(), false, IMMEDIATE_DELAY);
             } else {
-                tell(digest.owner(), List.of(known));
+                sendDigests(digest.owner(), List.of(known));
             }
         }
     }
 
-    private void tell(String name, List<OwnerDigest> digests) {
-        int most = (TableCodec.MAX_MESSAGE - TableCodec.digestsSize(peers.localName())) / (TableCodec.MAX_NAME + 32);
-        for (int i = 0; i < digests.size(); i += most) {
-            peers.send(name, new Digests(peers.localName(), 0, digests.subList(i, Math.min(digests.size(), i + most))));
+    private void sendDigests(String name, List<OwnerDigest> digests) {
+        int maxPerMessage =
+                (TableCodec.MAX_MESSAGE - TableCodec.digestsSize(peers.localName())) / (TableCodec.MAX_NAME + 32);
+        for (int i = 0; i < digests.size(); i += maxPerMessage) {
+            peers.send(
+                    name,
+                    new Digests(peers.localName(), 0, digests.subList(i, Math.min(digests.size(), i + maxPerMessage))));
         }
     }
 

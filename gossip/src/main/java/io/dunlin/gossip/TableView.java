@@ -47,33 +47,33 @@ final class TableView {
         }
         if (after == null) {
             if (before != null) {
-                tell(new Removed(before, cause));
+                dispatch(new Removed(before, cause));
             }
         } else {
-            tell(before == null ? new Added(after) : new Updated(before, after));
+            dispatch(before == null ? new Added(after) : new Updated(before, after));
         }
     }
 
-    private void tell(RowChange change) {
+    private void dispatch(RowChange change) {
         for (Watch watch : watches) {
-            tell(watch, change);
+            dispatch(watch, change);
         }
     }
 
-    private static void tell(Watch watch, RowChange change) {
-        watch.tell(change, watcher -> watcher.changed(change));
+    private static void dispatch(Watch watch, RowChange change) {
+        watch.dispatch(change, watcher -> watcher.changed(change));
     }
 
     /** Calls {@link TableWatcher#forgot} on every watcher. */
     void forgot(String owner) {
         for (Watch watch : watches) {
-            watch.tell(owner, watcher -> watcher.forgot(owner));
+            watch.dispatch(owner, watcher -> watcher.forgot(owner));
         }
     }
 
     /** Reports all existing rows to {@code watch}, and registers it for later changes. */
     void add(Watch watch) {
-        rows.forEach(row -> tell(watch, new Added(row)));
+        rows.forEach(row -> dispatch(watch, new Added(row)));
         watches.add(watch);
     }
 
@@ -95,12 +95,12 @@ final class TableView {
         }
 
         @SuppressWarnings("CatchingUnchecked") // a failing watcher must not keep the others from being notified
-        private void tell(Object what, Consumer<TableWatcher> telling) {
+        private void dispatch(Object what, Consumer<TableWatcher> callback) {
             if (closed) {
                 return;
             }
             try {
-                telling.accept(watcher);
+                callback.accept(watcher);
             } catch (RuntimeException e) {
                 LOG.warn("a table watcher failed while handling {}", what, e);
             }

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * removals from that.
  */
 final class Tombstones {
-    private final int most;
+    private final int maxCount;
     private final long keptNanos;
     private final TreeMap<Long, Tombstone> byVersion = new TreeMap<>();
     private final Map<Key, Tombstone> byKey = new HashMap<>();
 
     Tombstones(TableLimits limits) {
-        most = limits.removals();
+        maxCount = limits.removals();
         keptNanos = limits.removalsKept().toNanos();
     }
 
@@ -65,7 +65,7 @@ final class Tombstones {
     }
 
     private boolean isDue(Tombstone oldest, long nowNanos) {
-        return size() > most || nowNanos - oldest.sinceNanos > keptNanos;
+        return size() > maxCount || nowNanos - oldest.sinceNanos > keptNanos;
     }
 
     private @Nullable Tombstone oldest() {

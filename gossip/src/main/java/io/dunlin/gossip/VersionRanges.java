@@ -50,7 +50,7 @@ final class VersionRanges {
                         + ".." + protocolMax;
             }
             boolean isDelegateOutside = versions.delegate() < delegateMin || versions.delegate() > delegateMax;
-            if (isDelegateOutside && !DelegateVersions.takesAny(versions)) {
+            if (isDelegateOutside && !DelegateVersions.acceptsAny(versions)) {
                 return member.name() + " uses delegate version " + versions.delegate() + ", expected " + delegateMin
                         + ".." + delegateMax;
             }

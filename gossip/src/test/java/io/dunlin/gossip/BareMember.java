@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * transport, custom versions, and a layer with its own state. Records events such as "joined NAME" and "state TEXT".
  */
 final class BareMember implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final String name;
     private final EventLog events;
@@ -136,7 +136,7 @@ final class BareMember implements AutoCloseable {
     Protocol.JoinResult join(String seed) throws Exception {
         var result = new CompletableFuture<Protocol.JoinResult>();
         loop.execute(() -> protocol.join(List.of(HostPort.parse(seed, 0).address()), result::complete));
-        return result.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Rotates the keys as {@link Gossip#turnKeys} does. Requires a key ring. */
@@ -146,7 +146,7 @@ final class BareMember implements AutoCloseable {
     }
 
     void await(String event) throws InterruptedException {
-        events.await("\"" + event + "\"", PATIENCE, event::equals);
+        events.await("\"" + event + "\"", TIMEOUT, event::equals);
     }
 
     EventLog events() {

@@ -29,7 +29,7 @@ class BroadcastQueueTest {
     }
 
     @Test
-    void sendsEachPieceALimitedNumberOfTimes() {
+    void sendsEachUpdateALimitedNumberOfTimes() {
         add("a", "news of a");
         for (int i = 0; i < 3; i++) {
             assertThat(take(100, 3)).containsExactly("news of a");
@@ -39,7 +39,7 @@ class BroadcastQueueTest {
     }
 
     @Test
-    void newerNewsOfAMemberReplacesOlder() {
+    void newerUpdateAboutAMemberReplacesTheOlderOne() {
         add("a", "suspect");
         add("a", "alive");
         assertThat(take(100, 3)).containsExactly("alive");
@@ -47,7 +47,7 @@ class BroadcastQueueTest {
     }
 
     @Test
-    void whatWasSentLeastGoesFirstAndOfThatTheNewest() {
+    void ordersByFewestTransmissionsThenNewest() {
         add("a", "aaaa");
         take(6, 9);
         add("b", "bbbb");
@@ -56,7 +56,7 @@ class BroadcastQueueTest {
     }
 
     @Test
-    void smallerPiecesFillWhatALargeOneLeaves() {
+    void smallerUpdatesFillTheRemainingSpace() {
         add("a", "a");
         add("b", "b".repeat(50));
         assertThat(take(10, 9)).containsExactly("a");
@@ -64,7 +64,7 @@ class BroadcastQueueTest {
     }
 
     @Test
-    void ownNewsGoesIntoEachPacketHoweverMuchOthersSay() {
+    void localUpdateIsNeverStarvedByOthers() {
         var finished = new ArrayList<String>();
         queue.addOwn("me", "mine".getBytes(UTF_8), () -> finished.add("told"));
         for (int i = 0; i < 5; i++) {
@@ -90,7 +90,7 @@ class BroadcastQueueTest {
     }
 
     @Test
-    void isBoundedInMembersAndInReplacedPieces() {
+    void boundsQueuedAndReplacedUpdates() {
         for (int i = 0; i < BroadcastQueue.MAX_QUEUED; i++) {
             assertThat(queue.add("m" + i, new byte[] {1})).isTrue();
         }

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 /** Crashes members one after another on a lossy network, and measures the detection time and the false positives. */
 final class CrashExperiment {
     /** The time between crashes, which exceeds the longest suspicion timeout. */
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(90);
 
     private static final Duration SETTLED = Duration.ofSeconds(5);
 
@@ -28,7 +28,7 @@ final class CrashExperiment {
     final Sample allKnow = new Sample();
     private int crashes;
     private int unnoticed;
-    private long wronged;
+    private long falsePositives;
     private double nodeSeconds;
     private long bytes;
 
@@ -80,7 +80,7 @@ final class CrashExperiment {
             // Randomize the crash time within the probe interval as well.
             cluster.pass(Duration.ofMillis(random.nextLong(1000)));
             watch.crash(victim);
-            while (!watch.isDone() && cluster.now() - watch.at < PATIENCE.toNanos()) {
+            while (!watch.isDone() && cluster.now() - watch.at < DETECTION_TIMEOUT.toNanos()) {
                 cluster.pass(Duration.ofSeconds(1));
             }
             watch.record();
@@ -129,7 +129,7 @@ final class CrashExperiment {
             if (!member.name().equals(victim)) {
                 if (what == Event.GONE
                         && cluster.node(SimulatedCluster.number(member.name())).isUp()) {
-                    wronged++;
+                    falsePositives++;
                 }
             } else if (what == Event.SUSPECTED && suspectedAt < 0) {
                 suspectedAt = cluster.now();
@@ -155,7 +155,7 @@ final class CrashExperiment {
     }
 
     double falsePositivesPerNodeHour() {
-        return wronged / (nodeSeconds / 3600);
+        return falsePositives / (nodeSeconds / 3600);
     }
 
     int unnoticed() {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A hashicorp/memberlist member (src/test/go/agent.go) in its own process, listening on a free port of 127.0.0.1. */
 @SuppressWarnings("try") // close() may be interrupted
 final class GoMember implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int PACKAGES_ABSENT = 3;
     private static @Nullable String unavailable;
     private static @Nullable Path program;
@@ -103,7 +103,7 @@ final class GoMember implements AutoCloseable {
     }
 
     String await(String kind, Predicate<String> isSuch) throws InterruptedException {
-        return await(kind, PATIENCE, isSuch);
+        return await(kind, TIMEOUT, isSuch);
     }
 
     String await(String kind, Duration patience, Predicate<String> isSuch) throws InterruptedException {
@@ -119,7 +119,7 @@ final class GoMember implements AutoCloseable {
     }
 
     void awaitLog(String part) throws InterruptedException {
-        log.await("line with \"" + part + "\"", PATIENCE, line -> line.contains(part));
+        log.await("line with \"" + part + "\"", TIMEOUT, line -> line.contains(part));
     }
 
     /** Returns the events of the given kind so far. */
@@ -142,6 +142,6 @@ final class GoMember implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         process.destroyForcibly();
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 }

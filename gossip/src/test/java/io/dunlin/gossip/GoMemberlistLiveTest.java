@@ -74,7 +74,7 @@ class GoMemberlistLiveTest {
     }
 
     @Test
-    void oursJoinsFourOfTheirs() throws Exception {
+    void javaMemberJoinsFourGoMembers() throws Exception {
         var theirs = new ArrayList<GoMember>();
         for (int i = 1; i <= 4; i++) {
             theirs.add(go(
@@ -98,7 +98,7 @@ class GoMemberlistLiveTest {
     }
 
     @Test
-    void fourOfTheirsJoinOurs() throws Exception {
+    void fourGoMembersJoinAJavaMember() throws Exception {
         var ours = ours("ours");
 
         var theirs = new ArrayList<GoMember>();
@@ -117,7 +117,7 @@ class GoMemberlistLiveTest {
     }
 
     @Test
-    void threeAndThreeTellEachOtherAllAndSeeEachOthersEnds() throws Exception {
+    void mixedClusterExchangesMetadataMessagesFailuresAndLeaves() throws Exception {
         var go1 = go("go-1");
         var go2 = go("go-2", "-join", go1.address());
         var go3 = go("go-3", "-join", go1.address());
@@ -225,7 +225,7 @@ class GoMemberlistLiveTest {
 
     @ParameterizedTest(name = "keys of {0} bytes, compression {1}, protocol {2}")
     @MethodSource("waysToSpeak")
-    void understandEachOther(int keyLength, boolean compression, int protocol) throws Exception {
+    void implementationsInteroperate(int keyLength, boolean compression, int protocol) throws Exception {
         byte[] key = key(keyLength, 7);
         String[] flags = {
             "-port",
@@ -277,7 +277,7 @@ class GoMemberlistLiveTest {
     @Test
     void userStateOfPushPullGoesBothWays() throws Exception {
         var go = go("go", "-state", "state of go");
-        var ours = bare("ours", ProtocolConfig.SPOKEN, "state of ours", UnaryOperator.identity());
+        var ours = bare("ours", ProtocolConfig.DEFAULT_VERSIONS, "state of ours", UnaryOperator.identity());
 
         assertThat(ours.join(go.address()).answered()).isEqualTo(1);
 
@@ -288,7 +288,7 @@ class GoMemberlistLiveTest {
     }
 
     @Test
-    void whoHasAnotherKeyOrNoneIsRefusedAndBothSaySo() throws Exception {
+    void keyMismatchIsRejectedAndReportedOnBothSides() throws Exception {
         var keyed = go("keyed", "-keys", base64(key(32, 1)));
         var plain = go("plain");
 
@@ -359,7 +359,7 @@ class GoMemberlistLiveTest {
 
     @Test
     @Timeout(900)
-    void twoPercentOfLossOnOurSideMakeNobodyDead() throws Exception {
+    void twoPercentLossCausesNoFalsePositives() throws Exception {
         var whole = Duration.ofSeconds(Boolean.getBoolean("dunlin.long") ? 600 : 30);
         long seed = System.nanoTime();
         var theirs = new ArrayList<GoMember>();
@@ -372,7 +372,10 @@ class GoMemberlistLiveTest {
                             : new String[] {"-join", theirs.getFirst().address()}));
             var random = new SplittableRandom(seed + i);
             all.add(bare(
-                    "ours-" + i, ProtocolConfig.SPOKEN, "", transport -> new LossyTransport(transport, 0.02, random)));
+                    "ours-" + i,
+                    ProtocolConfig.DEFAULT_VERSIONS,
+                    "",
+                    transport -> new LossyTransport(transport, 0.02, random)));
             assertThat(all.getLast().join(theirs.getFirst().address()).answered())
                     .isEqualTo(1);
         }
@@ -400,7 +403,7 @@ class GoMemberlistLiveTest {
     }
 
     @Test
-    void anAddressOfSixteenBytesIsPassedOnAsItCame() throws Exception {
+    void sixteenByteAddressIsRelayedUnchanged() throws Exception {
         var go1 = go("go-1", "-long-address");
         var ours = ours("ours", go1);
         ours.await("joined go-1");

@@ -226,7 +226,7 @@ class GossipAgentFuzzTest {
     private static Versions versions(ByteBuffer bytes) {
         int choice = number(bytes);
         return choice < 128
-                ? ProtocolConfig.SPOKEN
+                ? ProtocolConfig.DEFAULT_VERSIONS
                 : new Versions(
                         number(bytes), number(bytes), number(bytes), number(bytes), number(bytes), number(bytes));
     }

@@ -19,7 +19,7 @@ class GossipConfigTest {
     private static final GossipConfig CONFIG = GossipConfig.named("n1");
 
     @Test
-    void eachMethodChangesWhatItsNameSaysAndNothingElse() {
+    void eachSetterChangesOnlyItsOwnField() {
         var ring = KeyRing.of(new byte[16]);
         GossipConfig all = CONFIG.listen("10.0.0.1")
                 .advertise("[fd00::1]:80")
@@ -87,8 +87,7 @@ class GossipConfigTest {
 
     @ParameterizedTest
     @MethodSource("mistakes")
-    void aMistakeIsToldWithWhatWasGivenAndWhatIsAllowed(
-            UnaryOperator<GossipConfig> change, String given, String allowed) {
+    void errorsStateTheGivenAndTheExpectedValue(UnaryOperator<GossipConfig> change, String given, String allowed) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> change.apply(CONFIG))
                 .withMessageContaining(given)

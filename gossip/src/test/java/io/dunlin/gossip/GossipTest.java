@@ -43,7 +43,7 @@ class GossipTest {
     }
 
     @Test
-    void membersFindEachOtherAndTellEachOtherAllThereIs() throws Exception {
+    void membersDiscoverEachOtherAndExchangeUpdates() throws Exception {
         var a = member("a");
         var b = member("b", a.address());
         a.await("joined b");
@@ -73,7 +73,7 @@ class GossipTest {
     }
 
     @Test
-    void whoLeavesIsSeenToLeave() throws Exception {
+    void gracefulLeaveIsReportedAsLeft() throws Exception {
         var a = member("a");
         var b = member("b", a.address());
         a.await("joined b");
@@ -87,7 +87,7 @@ class GossipTest {
     }
 
     @Test
-    void aSeedThatIsNotThereYetIsFoundOnceItIs() throws Exception {
+    void seedThatStartsLaterIsJoined() throws Exception {
         var early = member("early");
         String address = early.address();
         early.close();
@@ -101,7 +101,7 @@ class GossipTest {
     }
 
     @Test
-    void aJoinSaysWhoAnsweredAndWhyTheOthersDidNot() throws Exception {
+    void joinReportsResponsesAndErrors() throws Exception {
         var a = member("a");
         var b = member("b");
         var gone = member("gone");
@@ -142,7 +142,7 @@ class GossipTest {
     }
 
     @Test
-    void itsListenerIsCalledOnItsOwnDaemonThreadWhichEndsWithIt() throws Exception {
+    void listenerRunsOnADaemonThreadThatStopsOnClose() throws Exception {
         var threads = ConcurrentHashMap.<Thread>newKeySet();
         var gossip = Gossip.start(CONFIG, new GossipListener() {
             @Override
@@ -190,7 +190,7 @@ class GossipTest {
     }
 
     @Test
-    void aListenerThatThrowsHarmsNobody() throws Exception {
+    void listenerExceptionsAreIsolated() throws Exception {
         var a = Gossip.start(CONFIG, new GossipListener() {
             @Override
             public void joined(Member member) {
@@ -227,7 +227,7 @@ class GossipTest {
     }
 
     @Test
-    void closeMayBeRepeatedAndEndsWhatIsAwaited() throws Exception {
+    void closeIsIdempotentAndCompletesPendingFutures() throws Exception {
         var a = Gossip.start(CONFIG);
         Member local = a.local();
         CompletableFuture<Gossip.Joined> pending = a.join(List.of(HostPort.parse("192.0.2.1:1", 0)));
@@ -244,7 +244,7 @@ class GossipTest {
     }
 
     @Test
-    void aPortInUseIsToldAndLeavesNothingBehind() throws Exception {
+    void portInUseIsReportedWithoutLeaks() throws Exception {
         var a = member("a");
 
         assertThatThrownBy(() -> Gossip.start(GossipConfig.named("taken").listen(a.address())))
@@ -260,7 +260,7 @@ class GossipTest {
     }
 
     @Test
-    void whereOthersReachItMustBeKnown() {
+    void requiresAReachableAddress() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Gossip.start(GossipConfig.named("a")))
                 .withMessageContaining("listens on all addresses (0.0.0.0:7946)")
@@ -271,7 +271,7 @@ class GossipTest {
     }
 
     @Test
-    void whatItAdvertisesMayDifferFromWhereItListens() throws Exception {
+    void advertisedAddressMayDifferFromListenAddress() throws Exception {
         var a = JavaMember.start("a", config -> config.listen("0.0.0.0:0").advertise("127.0.0.1"));
         open.push(a);
         var b = member("b", a.address());

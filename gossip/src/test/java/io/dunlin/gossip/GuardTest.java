@@ -39,11 +39,11 @@ class GuardTest {
     }
 
     @Test
-    void aTaskThatIsLateByAFifthOfTheProbeTimeoutMeansThatTheProcessStoodStill() {
-        var pauses = new PauseWatch(host, Profile.lan(), true);
+    void taskLateByAFifthOfTheProbeTimeoutIndicatesAPause() {
+        var pauses = new PauseDetector(host, Profile.lan(), true);
         time.pass(Duration.ofMillis(150).toNanos());
-        assertThat(pauses.stoodStill(Duration.ofMillis(50).toNanos())).isFalse();
-        assertThat(pauses.stoodStill(Duration.ofMillis(49).toNanos())).isTrue();
-        assertThat(new PauseWatch(host, Profile.lan(), false).stoodStill(0)).isFalse();
+        assertThat(pauses.wasPaused(Duration.ofMillis(50).toNanos())).isFalse();
+        assertThat(pauses.wasPaused(Duration.ofMillis(49).toNanos())).isTrue();
+        assertThat(new PauseDetector(host, Profile.lan(), false).wasPaused(0)).isFalse();
     }
 }

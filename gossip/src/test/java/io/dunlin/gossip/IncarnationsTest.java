@@ -23,7 +23,7 @@ class IncarnationsTest {
     }
 
     @Test
-    void farAheadOfTheClockIsNotBelieved() {
+    void incarnationFarAheadOfTheClockIsRejected() {
         long limit = CLOCK + Incarnations.ALLOWANCE;
         assertThat(Incarnations.plausibleAlive(limit, 5, NOW)).isTrue();
         assertThat(Incarnations.plausibleAlive(limit + 1, 5, NOW)).isFalse();
@@ -32,7 +32,7 @@ class IncarnationsTest {
     }
 
     @Test
-    void whateverAccusationIsBelievedHasAnAnswerThatIsBelieved() {
+    void everyAcceptedAccusationCanBeRefuted() {
         for (long known : new long[] {1, CLOCK, CLOCK + Incarnations.ALLOWANCE, 0xFFFF_0000L}) {
             for (long accused : new long[] {known, CLOCK + Incarnations.ALLOWANCE}) {
                 assertThat(Incarnations.plausibleAccusation(accused, known, NOW))
@@ -46,14 +46,14 @@ class IncarnationsTest {
     }
 
     @Test
-    void aMemberThatSpokeBeyondTheLimitCanStillBeAccused() {
+    void memberBeyondTheLimitCanStillBeAccused() {
         long known = CLOCK + Incarnations.ALLOWANCE + 3;
         assertThat(Incarnations.plausibleAccusation(known, known, NOW)).isTrue();
         assertThat(Incarnations.plausibleAccusation(known + 1, known, NOW)).isFalse();
     }
 
     @Test
-    void aClockWithoutABatteryBelievesAnOrdinaryOne() {
+    void clockAt1970AcceptsCurrentIncarnations() {
         assertThat(Incarnations.plausibleAlive(CLOCK, 0, 0)).isTrue();
         assertThat(Incarnations.plausibleAccusation(CLOCK, 0, 0)).isTrue();
     }

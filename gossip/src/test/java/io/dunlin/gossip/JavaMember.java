@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
  * TEXT".
  */
 final class JavaMember implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The push/pull interval, shortened so that tests need not wait long for updates that gossip missed. */
     static final Duration REPAIR = Duration.ofSeconds(1);
@@ -102,7 +102,7 @@ final class JavaMember implements AutoCloseable {
     }
 
     void await(String event) throws InterruptedException {
-        await(event, PATIENCE);
+        await(event, TIMEOUT);
     }
 
     void await(String event, Duration patience) throws InterruptedException {

@@ -7,28 +7,28 @@ import org.junit.jupiter.api.Test;
 
 class LocalHealthTest {
     @Test
-    void staysBetweenZeroAndTheMost() {
+    void staysBetweenZeroAndTheMaximum() {
         var health = new LocalHealth(8);
-        health.better();
+        health.improve();
         assertThat(health.score()).isZero();
-        health.worse(100);
+        health.degrade(100);
         assertThat(health.score()).isEqualTo(7);
-        health.better();
+        health.improve();
         assertThat(health.score()).isEqualTo(6);
     }
 
     @Test
-    void stretchesTimesByTheScoreAndOne() {
+    void scalesDurationsByTheScorePlusOne() {
         var health = new LocalHealth(8);
         assertThat(health.scale(Duration.ofSeconds(1))).isEqualTo(1_000_000_000L);
-        health.worse(3);
+        health.degrade(3);
         assertThat(health.scale(Duration.ofSeconds(1))).isEqualTo(4_000_000_000L);
     }
 
     @Test
     void isSwitchedOffByAMaximumOfOne() {
         var health = new LocalHealth(1);
-        health.worse(5);
+        health.degrade(5);
         assertThat(health.score()).isZero();
     }
 }

@@ -8,10 +8,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** A transport that drops a fraction of the packets in each direction. */
-record LossyTransport(Transport whole, double loss, RandomGenerator random) implements Transport {
+record LossyTransport(Transport delegate, double loss, RandomGenerator random) implements Transport {
     @Override
     public InetSocketAddress start(Receiver receiver) throws IOException {
-        return whole.start(new Receiver() {
+        return delegate.start(new Receiver() {
             @Override
             public void packet(InetSocketAddress from, byte[] packet) {
                 if (random.nextDouble() >= loss) {
@@ -34,18 +34,18 @@ record LossyTransport(Transport whole, double loss, RandomGenerator random) impl
     @Override
     public void send(InetSocketAddress to, byte[] packet) {
         if (random.nextDouble() >= loss) {
-            whole.send(to, packet);
+            delegate.send(to, packet);
         }
     }
 
     @Override
     public void call(
             InetSocketAddress to, byte[] request, boolean wantsReply, long timeoutNanos, Consumer<CallResult> done) {
-        whole.call(to, request, wantsReply, timeoutNanos, done);
+        delegate.call(to, request, wantsReply, timeoutNanos, done);
     }
 
     @Override
     public void close() {
-        whole.close();
+        delegate.close();
     }
 }

@@ -26,7 +26,12 @@ class MemberTableTest {
 
     private static NodeState state(int number, State state) {
         return new NodeState(
-                "node-" + number, SimulatedNetwork.address(number), Bytes.EMPTY, 1, state, ProtocolConfig.SPOKEN);
+                "node-" + number,
+                SimulatedNetwork.address(number),
+                Bytes.EMPTY,
+                1,
+                state,
+                ProtocolConfig.DEFAULT_VERSIONS);
     }
 
     private String next() {
@@ -44,7 +49,7 @@ class MemberTableTest {
     }
 
     @Test
-    void eachRoundOfProbesMeetsEachMemberOnce() {
+    void eachProbeRoundVisitsEveryMemberOnce() {
         for (int i = 0; i < 100; i++) {
             table.put(state(i, State.ALIVE), 0);
         }
@@ -64,7 +69,7 @@ class MemberTableTest {
     }
 
     @Test
-    void forgettingSomeInTheMiddleOfARoundSkipsNobodyElse() {
+    void purgingDuringARoundSkipsNoOtherMember() {
         for (int i = 0; i < 50; i++) {
             table.put(state(i, State.ALIVE), 0);
         }
@@ -78,7 +83,7 @@ class MemberTableTest {
         for (int i = 0; i < 50; i += 3) {
             table.put(state(i, State.DEAD), 0);
         }
-        table.forgetGone(KEEP + 1, KEEP);
+        table.purgeDeparted(KEEP + 1, KEEP);
         long rest = table.states().stream()
                 .filter(state -> !met.contains(state.name()))
                 .count();
@@ -88,7 +93,7 @@ class MemberTableTest {
     }
 
     @Test
-    void nobodyWantedIsFoundInNoRound() {
+    void roundYieldsNothingIfNoMemberMatches() {
         assertThat(table.nextInRound(any -> true)).isNull();
         table.put(state(1, State.ALIVE), 0);
         assertThat(table.nextInRound(any -> false)).isNull();
@@ -134,7 +139,7 @@ class MemberTableTest {
             } else {
                 gone.putIfAbsent(state.name(), now);
             }
-            tested.forgetGone(now, KEEP);
+            tested.purgeDeparted(now, KEEP);
             long present = now;
             gone.entrySet().removeIf(entry -> {
                 boolean old = present - entry.getValue() > KEEP;

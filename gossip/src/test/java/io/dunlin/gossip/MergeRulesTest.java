@@ -28,11 +28,11 @@ class MergeRulesTest {
     private static final InetSocketAddress THERE = SimulatedNetwork.address(2);
 
     private static NodeState known(State state) {
-        return new NodeState("n", HERE, Bytes.EMPTY, 5, state, ProtocolConfig.SPOKEN);
+        return new NodeState("n", HERE, Bytes.EMPTY, 5, state, ProtocolConfig.DEFAULT_VERSIONS);
     }
 
     private static Alive alive(long incarnation, InetSocketAddress address) {
-        return new Alive(incarnation, "n", address, Bytes.EMPTY, ProtocolConfig.SPOKEN);
+        return new Alive(incarnation, "n", address, Bytes.EMPTY, ProtocolConfig.DEFAULT_VERSIONS);
     }
 
     @Test
@@ -72,7 +72,7 @@ class MergeRulesTest {
     }
 
     @Test
-    void accusationsOfUnknownMembersSayNothing() {
+    void accusationsOfUnknownMembersAreIgnored() {
         assertThat(MergeRules.suspect(null, new Suspect(9, "n", "x"), false)).isEqualTo(IGNORE);
         assertThat(MergeRules.dead(known(State.DEAD), new Dead(9, "n", "n"), false))
                 .as("it is back, and leaves")
@@ -83,7 +83,7 @@ class MergeRulesTest {
     }
 
     @Test
-    void whoIsAccusedItselfAnswers() {
+    void accusationOfTheLocalMemberIsRefuted() {
         assertThat(List.of(4L, 5L, 6L))
                 .extracting(i -> MergeRules.suspect(known(State.ALIVE), new Suspect(i, "n", "x"), true))
                 .containsExactly(IGNORE, REFUTE, REFUTE);
@@ -93,12 +93,12 @@ class MergeRulesTest {
     }
 
     @Test
-    void anEchoOfOneselfIsNoClaimButOtherMetadataIs() {
+    void ownEchoIsIgnoredButDifferentMetadataIsRefuted() {
         NodeState self = known(State.ALIVE);
         assertThat(List.of(4L, 5L, 6L))
                 .extracting(i -> MergeRules.alive(self, alive(i, HERE), true, false))
                 .containsExactly(IGNORE, IGNORE, REFUTE);
-        var other = new Alive(5, "n", HERE, Bytes.utf8("x"), ProtocolConfig.SPOKEN);
+        var other = new Alive(5, "n", HERE, Bytes.utf8("x"), ProtocolConfig.DEFAULT_VERSIONS);
         assertThat(MergeRules.alive(self, other, true, false)).isEqualTo(REFUTE);
     }
 

@@ -25,8 +25,8 @@ final class PauseExperiment {
     private final Illness illness;
     private final boolean lifeguard;
     private final Duration duration;
-    private long wronged;
-    private long wrongedByHealthy;
+    private long falsePositives;
+    private long falsePositivesByHealthy;
 
     /** The part of an unhealthy member that is paused. */
     enum Illness {
@@ -56,8 +56,8 @@ final class PauseExperiment {
         cluster.pass(Duration.ofSeconds(10));
         cluster.watch((by, what, member) -> {
             if (what == Event.GONE && SimulatedCluster.number(member.name()) >= ill) {
-                wronged++;
-                wrongedByHealthy += by.number >= ill ? 1 : 0;
+                falsePositives++;
+                falsePositivesByHealthy += by.number >= ill ? 1 : 0;
             }
         });
         var random = new SplittableRandom(seed);
@@ -86,8 +86,8 @@ final class PauseExperiment {
         });
     }
 
-    long wronged() {
-        return wronged;
+    long falsePositives() {
+        return falsePositives;
     }
 
     String row() {
@@ -98,8 +98,8 @@ final class PauseExperiment {
                 ill,
                 illness.words,
                 lifeguard ? "ours" : "plain SWIM",
-                wronged,
-                wrongedByHealthy,
-                wronged / (members * duration.toNanos() / 3.6e12));
+                falsePositives,
+                falsePositivesByHealthy,
+                falsePositives / (members * duration.toNanos() / 3.6e12));
     }
 }

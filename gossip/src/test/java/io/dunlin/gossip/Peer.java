@@ -20,7 +20,7 @@ final class Peer implements Transport.Receiver {
     private final SimulatedHost host;
     private final PacketCodec packets = new PacketCodec("", null, false, new SplittableRandom(1));
     private final StreamCodec streams = new StreamCodec("", null, false, new SplittableRandom(1));
-    private final List<Message> heard = new ArrayList<>();
+    private final List<Message> received = new ArrayList<>();
     private boolean acknowledges;
 
     Peer(SimulatedCluster cluster, int number) {
@@ -74,20 +74,20 @@ final class Peer implements Transport.Receiver {
 
     /** Announces this peer as a member to {@code to}. */
     void introduce(SimulatedCluster.Node to, String name, long incarnation) {
-        send(to, new Alive(incarnation, name, address(), Bytes.EMPTY, ProtocolConfig.SPOKEN));
+        send(to, new Alive(incarnation, name, address(), Bytes.EMPTY, ProtocolConfig.DEFAULT_VERSIONS));
     }
 
     /** Returns and clears the messages of the given type that were received in packets. */
-    <M extends Message> List<M> heard(Class<M> kind) {
-        var found = heard.stream().filter(kind::isInstance).map(kind::cast).toList();
-        heard.removeIf(kind::isInstance);
+    <M extends Message> List<M> received(Class<M> kind) {
+        var found = received.stream().filter(kind::isInstance).map(kind::cast).toList();
+        received.removeIf(kind::isInstance);
         return found;
     }
 
     @Override
     public void packet(InetSocketAddress from, byte[] packet) {
         packets.decode(packet, (message, _) -> {
-            heard.add(message);
+            received.add(message);
             if (acknowledges && message instanceof Message.Ping ping) {
                 var ack = MessageCodec.encode(new Message.Ack(ping.sequence(), Bytes.EMPTY));
                 host.send(from, packets.encode(List.of(ack), false));

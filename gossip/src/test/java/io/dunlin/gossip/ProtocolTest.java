@@ -64,31 +64,31 @@ class ProtocolTest {
     }
 
     private Alive alive(String name, long incarnation, InetSocketAddress address) {
-        return new Alive(incarnation, name, address, Bytes.EMPTY, ProtocolConfig.SPOKEN);
+        return new Alive(incarnation, name, address, Bytes.EMPTY, ProtocolConfig.DEFAULT_VERSIONS);
     }
 
     // ---- pings
 
     @Test
-    void aPingIsAnsweredToWhomeverItNamesAsItsSource() {
+    void ackIsSentToTheSourceNamedInThePing() {
         var other = new Peer(cluster, 101);
         peer.send(node, new Ping(7, node.name, Source.UNKNOWN));
         peer.send(node, new Ping(8, node.name, new Source(other.address(), "other")));
         cluster.pass(A_MOMENT);
-        assertThat(peer.heard(Ack.class)).extracting(Ack::sequence).containsExactly(7L);
-        assertThat(other.heard(Ack.class)).extracting(Ack::sequence).containsExactly(8L);
+        assertThat(peer.received(Ack.class)).extracting(Ack::sequence).containsExactly(7L);
+        assertThat(other.received(Ack.class)).extracting(Ack::sequence).containsExactly(8L);
     }
 
     @Test
     void aPingForAnotherMemberIsNotAnswered() {
         peer.send(node, new Ping(7, "somebody", Source.UNKNOWN));
         cluster.pass(A_MOMENT);
-        assertThat(peer.heard(Ack.class)).isEmpty();
+        assertThat(peer.received(Ack.class)).isEmpty();
         assertThat(drops(DropReason.PING_FOR_ANOTHER)).isEqualTo(1);
     }
 
     @Test
-    void aPingByStreamIsAnsweredThere() {
+    void streamPingIsAckedOnTheSameStream() {
         assertThat(peer.call(cluster, node, new Ping(9, node.name, Source.UNKNOWN)))
                 .isEqualTo(new Ack(9, Bytes.EMPTY));
         assertThat(peer.call(cluster, node, new Ping(9, "somebody", Source.UNKNOWN)))
@@ -97,17 +97,17 @@ class ProtocolTest {
     }
 
     @Test
-    void anIndirectPingIsRelayedUnderAnotherNumberAndItsAnswerUnderTheFirst() {
+    void indirectPingUsesItsOwnSequenceNumberAndAcksTheOriginal() {
         var target = new Peer(cluster, 101).thatAcknowledges();
         peer.send(node, new IndirectPing(7, target.address(), "target", true, Source.UNKNOWN));
         cluster.pass(A_MOMENT);
-        assertThat(target.heard(Ping.class)).singleElement().satisfies(ping -> {
+        assertThat(target.received(Ping.class)).singleElement().satisfies(ping -> {
             assertThat(ping.node()).isEqualTo("target");
             assertThat(ping.sequence()).isNotEqualTo(7);
         });
-        assertThat(peer.heard(Ack.class)).extracting(Ack::sequence).containsExactly(7L);
+        assertThat(peer.received(Ack.class)).extracting(Ack::sequence).containsExactly(7L);
         cluster.pass(Duration.ofSeconds(1));
-        assertThat(peer.heard(Nack.class)).isEmpty();
+        assertThat(peer.received(Nack.class)).isEmpty();
     }
 
     @Test
@@ -116,12 +116,12 @@ class ProtocolTest {
         peer.send(node, new IndirectPing(7, silent.address(), "target", true, Source.UNKNOWN));
         peer.send(node, new IndirectPing(8, silent.address(), "target", false, Source.UNKNOWN));
         cluster.pass(Duration.ofMillis(600));
-        assertThat(peer.heard(Nack.class)).extracting(Nack::sequence).containsExactly(7L);
-        assertThat(peer.heard(Ack.class)).isEmpty();
+        assertThat(peer.received(Nack.class)).extracting(Nack::sequence).containsExactly(7L);
+        assertThat(peer.received(Ack.class)).isEmpty();
     }
 
     @Test
-    void moreIndirectPingsThanAreServedAtATimeAreCounted() {
+    void excessIndirectPingsAreCounted() {
         for (int i = 0; i < PendingAcks.MAX_PENDING + 5; i++) {
             peer.send(node, new IndirectPing(i, SimulatedNetwork.address(999), "target", false, Source.UNKNOWN));
         }
@@ -134,7 +134,7 @@ class ProtocolTest {
     }
 
     @Test
-    void answersThatNobodyAskedForAreCounted() {
+    void unsolicitedAcksAreCounted() {
         peer.send(node, new Ack(1, Bytes.EMPTY), new Nack(2));
         cluster.pass(A_MOMENT);
         assertThat(drops(DropReason.UNASKED_ACK)).isEqualTo(2);
@@ -143,12 +143,12 @@ class ProtocolTest {
     // ---- updates about other members
 
     @Test
-    void aSuspectIsToldWithThePing() {
+    void suspectIsNotifiedWithThePing() {
         peer.introduce(node, "peer", 5);
         cluster.pass(A_MOMENT);
         peer.send(node, new Suspect(5, "peer", "x"));
         cluster.pass(Duration.ofSeconds(2));
-        assertThat(peer.heard(Suspect.class)).contains(new Suspect(5, "peer", node.name));
+        assertThat(peer.received(Suspect.class)).contains(new Suspect(5, "peer", node.name));
     }
 
     @Test
@@ -177,17 +177,17 @@ class ProtocolTest {
     void aDeadMemberInAPushPullIsSuspectOnly() {
         peer.introduce(node, "peer", 5);
         cluster.pass(A_MOMENT);
-        var dead = new NodeState("peer", peer.address(), Bytes.EMPTY, 5, State.DEAD, ProtocolConfig.SPOKEN);
+        var dead = new NodeState("peer", peer.address(), Bytes.EMPTY, 5, State.DEAD, ProtocolConfig.DEFAULT_VERSIONS);
         assertThat(peer.call(cluster, node, new PushPull(false, List.of(dead), Bytes.EMPTY)))
                 .isInstanceOf(PushPull.class);
         assertThat(known("peer").state()).isEqualTo(State.SUSPECT);
-        var left = new NodeState("peer", peer.address(), Bytes.EMPTY, 5, State.LEFT, ProtocolConfig.SPOKEN);
+        var left = new NodeState("peer", peer.address(), Bytes.EMPTY, 5, State.LEFT, ProtocolConfig.DEFAULT_VERSIONS);
         peer.call(cluster, node, new PushPull(false, List.of(left), Bytes.EMPTY));
         assertThat(known("peer").state()).isEqualTo(State.LEFT);
     }
 
     @Test
-    void whoSaysItselfThatItIsDeadLeft() {
+    void deadMessageFromTheMemberItselfMeansLeft() {
         peer.introduce(node, "peer", 5);
         peer.send(node, new Dead(5, "peer", "peer"));
         cluster.pass(A_MOMENT);
@@ -228,7 +228,7 @@ class ProtocolTest {
     }
 
     @Test
-    void aNameIsBelievedElsewhereIfNobodyAnswersWhereItWas() {
+    void newAddressIsAcceptedIfTheOldOneDoesNotRespond() {
         var other = new Peer(cluster, 101).thatAcknowledges();
         var silent = new Peer(cluster, 102);
         silent.introduce(node, "peer", 5);
@@ -244,20 +244,20 @@ class ProtocolTest {
     }
 
     @Test
-    void whoAccusesAnOlderLifeOfAMemberIsToldOfItsPresentOne() {
+    void accuserOfAnOldIncarnationIsSentTheCurrentOne() {
         var accuser = new Peer(cluster, 101).thatAcknowledges();
         peer.introduce(node, "peer", 7);
         accuser.introduce(node, "accuser", 1);
         cluster.pass(A_PROBE);
-        accuser.heard(Alive.class);
+        accuser.received(Alive.class);
         accuser.send(node, new Suspect(6, "peer", "accuser"));
         cluster.pass(A_MOMENT);
-        assertThat(accuser.heard(Alive.class))
-                .contains(new Alive(7, "peer", peer.address(), Bytes.EMPTY, ProtocolConfig.SPOKEN));
+        assertThat(accuser.received(Alive.class))
+                .contains(new Alive(7, "peer", peer.address(), Bytes.EMPTY, ProtocolConfig.DEFAULT_VERSIONS));
     }
 
     @Test
-    void membersThatNobodyCanReachOrThatSpeakNothingAreRefused() throws Exception {
+    void membersWithInvalidAddressOrVersionsAreRejected() throws Exception {
         var wildcard = new InetSocketAddress(InetAddress.getByName("0.0.0.0"), 7946);
         var multicast = new InetSocketAddress(InetAddress.getByName("224.0.0.1"), 7946);
         peer.send(node, alive("a", 1, wildcard), alive("b", 1, multicast));
@@ -283,19 +283,25 @@ class ProtocolTest {
         cluster.pass(A_ROUND_OF_GOSSIP);
         assertThat(known(node.name).incarnation()).isEqualTo(before + 11);
         assertThat(known(node.name).state()).isEqualTo(State.ALIVE);
-        assertThat(peer.heard(Alive.class)).extracting(Alive::incarnation).contains(before + 11);
+        assertThat(peer.received(Alive.class)).extracting(Alive::incarnation).contains(before + 11);
         assertThat(node.protocol.health()).isEqualTo(1);
     }
 
     @Test
-    void deathAndForeignMetadataAreDeniedToo() {
+    void deathAndForgedMetadataAreRefuted() {
         long before = known(node.name).incarnation();
         peer.send(node, new Dead(before, node.name, node.name));
         cluster.pass(A_MOMENT);
         assertThat(known(node.name).state()).isEqualTo(State.ALIVE);
         assertThat(known(node.name).incarnation()).isEqualTo(before + 1);
         peer.send(
-                node, new Alive(before + 5, node.name, node.host.address(), Bytes.utf8("lie"), ProtocolConfig.SPOKEN));
+                node,
+                new Alive(
+                        before + 5,
+                        node.name,
+                        node.host.address(),
+                        Bytes.utf8("lie"),
+                        ProtocolConfig.DEFAULT_VERSIONS));
         cluster.pass(A_MOMENT);
         assertThat(known(node.name).incarnation()).isEqualTo(before + 6);
         assertThat(known(node.name).meta().text()).isEqualTo("meta of " + node.name);
@@ -354,7 +360,7 @@ class ProtocolTest {
     }
 
     @Test
-    void aPeerWhoseVersionsDoNotFitTheOthersGetsAnAnswerButIsNotBelieved() {
+    void incompatiblePeerGetsAResponseButIsNotMerged() {
         var serf = new NodeState("serf", peer.address(), Bytes.EMPTY, 1, State.ALIVE, new Versions(1, 5, 2, 2, 5, 5));
         var answer = peer.call(cluster, node, new PushPull(true, List.of(serf), Bytes.EMPTY));
         assertThat(answer)
@@ -373,13 +379,13 @@ class ProtocolTest {
     }
 
     @Test
-    void nonsenseOnAStreamIsAnsweredWithARefusalAndCounted() {
+    void malformedStreamIsRefusedAndCounted() {
         assertThat(peer.call(cluster, node, new byte[] {99, 1, 2, 3})).isInstanceOf(Refusal.class);
         assertThat(node.protocol.drops()).containsEntry("UNKNOWN_TYPE", 1L);
     }
 
     @Test
-    void nonsenseInAPacketIsCounted() {
+    void malformedPacketIsCounted() {
         peer.sendBytes(node, new byte[] {99, 1, 2, 3});
         cluster.pass(A_MOMENT);
         assertThat(node.protocol.drops()).containsEntry("UNKNOWN_TYPE", 1L);
@@ -395,7 +401,7 @@ class ProtocolTest {
     // ---- local operations
 
     @Test
-    void leavingIsToldAndThenOver() {
+    void leaveIsAnnouncedAndCompletes() {
         peer.introduce(node, "peer", 5);
         cluster.pass(A_MOMENT);
         var done = new ArrayList<String>();
@@ -403,13 +409,13 @@ class ProtocolTest {
         assertThat(done).isEmpty();
         cluster.pass(Duration.ofSeconds(5));
         assertThat(done).containsExactly("told");
-        assertThat(peer.heard(Dead.class))
+        assertThat(peer.received(Dead.class))
                 .isNotEmpty()
                 .allSatisfy(dead -> assertThat(dead.from()).isEqualTo(node.name));
         node.protocol.stop();
-        peer.heard(Ping.class);
+        peer.received(Ping.class);
         cluster.pass(Duration.ofSeconds(30));
-        assertThat(peer.heard(Ping.class)).isEmpty();
+        assertThat(peer.received(Ping.class)).isEmpty();
     }
 
     /**
@@ -417,7 +423,7 @@ class ProtocolTest {
      * receive it.
      */
     @Test
-    void leavingIsToldToNoneOfThoseWhoFailed() {
+    void leaveIsNotSentToFailedMembers() {
         peer.introduce(node, "peer", 5);
         var failed = new ArrayList<Peer>();
         for (int i = 0; i < 8; i++) {
@@ -427,45 +433,49 @@ class ProtocolTest {
             failed.add(other);
         }
         cluster.pass(Duration.ofSeconds(5));
-        assertThat(failed.stream().flatMap(other -> other.heard(Dead.class).stream()))
+        assertThat(failed.stream().flatMap(other -> other.received(Dead.class).stream()))
                 .as("what they may contradict")
                 .isNotEmpty();
 
         node.protocol.leave(Duration.ofSeconds(30), () -> {});
         cluster.pass(Duration.ofSeconds(5));
-        assertThat(peer.heard(Dead.class)).extracting(Dead::node).contains(node.name);
-        assertThat(failed.stream().flatMap(other -> other.heard(Dead.class).stream()))
+        assertThat(peer.received(Dead.class)).extracting(Dead::node).contains(node.name);
+        assertThat(failed.stream().flatMap(other -> other.received(Dead.class).stream()))
                 .isEmpty();
     }
 
     @Test
-    void whoLeavesAndIsAloneIsDoneAtOnce() {
+    void leaveOfTheOnlyMemberCompletesImmediately() {
         var done = new ArrayList<String>();
         node.protocol.leave(Duration.ofSeconds(30), () -> done.add("told"));
         assertThat(done).containsExactly("told");
     }
 
     @Test
-    void newMetadataIsToldWithAGreaterIncarnation() {
+    void newMetadataIsAnnouncedWithAGreaterIncarnation() {
         peer.introduce(node, "peer", 5);
         cluster.pass(A_MOMENT);
         long before = known(node.name).incarnation();
         node.protocol.updateMeta(Bytes.utf8("new"));
         cluster.pass(A_ROUND_OF_GOSSIP);
-        assertThat(peer.heard(Alive.class))
+        assertThat(peer.received(Alive.class))
                 .contains(new Alive(
-                        before + 1, node.name, node.host.address(), Bytes.utf8("new"), ProtocolConfig.SPOKEN));
+                        before + 1,
+                        node.name,
+                        node.host.address(),
+                        Bytes.utf8("new"),
+                        ProtocolConfig.DEFAULT_VERSIONS));
     }
 
     @Test
-    void metadataThatIsTooLongIsTheCallersMistake() {
+    void oversizedMetadataIsRejected() {
         assertThatThrownBy(() -> node.protocol.updateMeta(Bytes.wrap(new byte[513])))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("513");
     }
 
     @Test
-    void joiningNobodySaysWhy() {
+    void failedJoinReportsTheReason() {
         var results = new ArrayList<Protocol.JoinResult>();
         node.protocol.join(List.of(SimulatedNetwork.address(999)), results::add);
         cluster.pass(Duration.ofSeconds(11));

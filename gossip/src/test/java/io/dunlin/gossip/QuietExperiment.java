@@ -16,7 +16,7 @@ final class QuietExperiment {
     private final int members;
     private final boolean compressed;
     private final Duration duration;
-    private long wronged;
+    private long falsePositives;
     private long bytes;
 
     QuietExperiment(int members, boolean compressed, Duration duration) {
@@ -30,7 +30,7 @@ final class QuietExperiment {
         var cluster = new SimulatedCluster(seed, compressed ? options.compressed() : options);
         cluster.startFormed(members);
         cluster.pass(SETTLED);
-        cluster.watch((by, what, member) -> wronged += what == SimulatedCluster.Event.GONE ? 1 : 0);
+        cluster.watch((by, what, member) -> falsePositives += what == SimulatedCluster.Event.GONE ? 1 : 0);
         long before = cluster.sent();
         cluster.pass(duration);
         bytes = cluster.sent() - before;
@@ -47,7 +47,7 @@ final class QuietExperiment {
                 "| %,d | %s | %.3f | %,.0f |%n",
                 members,
                 compressed ? "yes" : "no",
-                wronged / (members * duration.toNanos() / 3.6e12),
+                falsePositives / (members * duration.toNanos() / 3.6e12),
                 bytesPerNodeSecond());
     }
 }

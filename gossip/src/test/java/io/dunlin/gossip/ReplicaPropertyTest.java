@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * duplicated and fragmented. The model is the owner's rows at each version.
  */
 class ReplicaPropertyTest {
-    private static final OwnerRows.Changes UNHEARD = (before, after) -> {};
+    private static final OwnerRows.Changes IGNORE_CHANGES = (before, after) -> {};
 
     private final List<Map<String, Long>> asOf = new ArrayList<>();
 
     @Property(tries = 3000)
-    void whoKnowsAVersionKnowsTheRowsOfThen(@ForAll long seed) {
+    void replicaAtAVersionHasTheRowsOfThatVersion(@ForAll long seed) {
         var random = new SplittableRandom(seed);
         var limits = new TableLimits(
                 1000, 1000, 1 << 20, random.nextInt(4), Duration.ofNanos(1 + random.nextInt(40)), Duration.ofHours(1));
@@ -83,7 +83,7 @@ class ReplicaPropertyTest {
         String key = "k" + random.nextInt(8);
         boolean remove = owner.get("t", key) != null && random.nextInt(2) == 0;
         Bytes value = remove ? null : Bytes.utf8("v" + owner.version());
-        owner.write("t", key, value, now, UNHEARD);
+        owner.write("t", key, value, now, IGNORE_CHANGES);
         asOf.add(content(owner));
     }
 

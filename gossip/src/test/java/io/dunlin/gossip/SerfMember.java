@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** A Serf agent in its own process. */
 @SuppressWarnings("try") // close() may be interrupted
 final class SerfMember implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Process process;
     private final String address;
@@ -37,7 +37,7 @@ final class SerfMember implements AutoCloseable {
         command.addAll(List.of(flags));
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         var serf = new SerfMember(name, process, address, control);
-        serf.log.await("line that it runs", PATIENCE, line -> line.contains("Serf agent running!"));
+        serf.log.await("line that it runs", TIMEOUT, line -> line.contains("Serf agent running!"));
         return serf;
     }
 
@@ -80,7 +80,7 @@ final class SerfMember implements AutoCloseable {
     }
 
     void awaitLog(String part) throws InterruptedException {
-        log.await("line with \"" + part + "\"", PATIENCE, line -> line.contains(part));
+        log.await("line with \"" + part + "\"", TIMEOUT, line -> line.contains(part));
     }
 
     /** Waits until {@code times} log lines contain {@code part}. */
@@ -88,7 +88,7 @@ final class SerfMember implements AutoCloseable {
         var seen = new AtomicInteger();
         log.await(
                 times + " lines with \"" + part + "\"",
-                PATIENCE,
+                TIMEOUT,
                 line -> line.contains(part) && seen.incrementAndGet() == times);
     }
 
@@ -112,6 +112,6 @@ final class SerfMember implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         process.destroyForcibly();
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 }

@@ -72,7 +72,7 @@ class SimulatedClusterTest {
      * join.
      */
     @Test
-    void allHearOfANewcomerAtOnceHoweverMuchIsSaidToIt() {
+    void joinSpreadsPromptlyDespiteHeavyTrafficToTheNewMember() {
         for (long seed = 0; seed < 100; seed++) {
             var cluster = new SimulatedCluster(seed, Options.of(Profile.lan()).withLayer(_ -> new Talkative()));
             cluster.startFormed(2);
@@ -85,7 +85,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void whoLeavesIsSeenToLeaveByAllAndDeclaredDeadByNobody() {
+    void leavingMemberIsReportedAsLeftAndNeverAsDead() {
         var cluster = joined(1, 20);
         cluster.pass(Duration.ofSeconds(10));
         var seen = new HashSet<Integer>();
@@ -119,7 +119,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void whoRestartsWithAnOlderClockIsBelievedAllTheSame() {
+    void memberThatRestartsWithALowerIncarnationIsAccepted() {
         var cluster = joined(1, 10);
         cluster.pass(Duration.ofSeconds(10));
         // Refutations raise its incarnation above the value that its clock will yield after the restart.
@@ -202,7 +202,7 @@ class SimulatedClusterTest {
 
     /** Random bytes in any order are only counted, and never stop a member's thread. */
     @Property(tries = 20, shrinking = ShrinkingMode.OFF)
-    void randomBytesHarmNobody(@ForAll long seed) {
+    void membersSurviveRandomBytes(@ForAll long seed) {
         var cluster = joined(seed, 3);
         var random = new SplittableRandom(seed);
         var peer = new Peer(cluster, 100);

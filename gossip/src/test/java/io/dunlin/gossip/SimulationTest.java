@@ -123,7 +123,9 @@ class SimulationTest {
         PauseExperiment ours = new PauseExperiment(members, ill, illness, true, duration).run(SEED);
         PauseExperiment plain = new PauseExperiment(members, ill, illness, false, duration).run(SEED);
         table.append(ours.row()).append(plain.row());
-        assertThat(ours.wronged() * 100).as(ours.row() + plain.row()).isLessThanOrEqualTo(plain.wronged());
+        assertThat(ours.falsePositives() * 100)
+                .as(ours.row() + plain.row())
+                .isLessThanOrEqualTo(plain.falsePositives());
     }
 
     private void turmoil(int members, Kind kind, double loss) {

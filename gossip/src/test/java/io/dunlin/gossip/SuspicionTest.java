@@ -34,7 +34,7 @@ class SuspicionTest {
     }
 
     @Test
-    void nobodyConfirmsTwiceNorWhatItSaidFirst() {
+    void repeatedAccusationsDoNotCountAsConfirmations() {
         var suspicion = new Suspicion(Profile.lan(), "a", 10, START);
         assertThat(suspicion.confirm("a")).isFalse();
         assertThat(suspicion.confirm("b")).isTrue();
@@ -43,7 +43,7 @@ class SuspicionTest {
     }
 
     @Test
-    void moreConfirmationsThanNeededAreNotPassedOn() {
+    void excessConfirmationsAreNotRelayed() {
         var suspicion = new Suspicion(Profile.lan(), "a", 10, START);
         suspicion.confirm("b");
         suspicion.confirm("c");
@@ -52,7 +52,7 @@ class SuspicionTest {
     }
 
     @Test
-    void whereThereAreTooFewToConfirmNobodyIsWaitedFor() {
+    void smallClusterExpectsNoConfirmations() {
         var suspicion = new Suspicion(Profile.lan(), "a", 3, START);
         assertThat(seconds(suspicion)).isEqualTo(4);
         assertThat(suspicion.confirm("b")).isFalse();

@@ -156,7 +156,7 @@ final class TableCluster {
         for (Node seer : up()) {
             for (Node seen : nodes.values()) {
                 if (seer != seen) {
-                    time.after(1 + random.nextLong(detection.toNanos() + 1), () -> seer.look(seen));
+                    time.after(1 + random.nextLong(detection.toNanos() + 1), () -> seer.observe(seen));
                 }
             }
         }
@@ -214,7 +214,7 @@ final class TableCluster {
             this.name = name;
             this.startedMillis = startedMillis;
             this.address = address(port);
-            this.versions = isForeign ? FOREIGN : ProtocolConfig.SPOKEN;
+            this.versions = isForeign ? FOREIGN : ProtocolConfig.DEFAULT_VERSIONS;
             this.self = member(Member.State.ALIVE);
             this.tables = new Tables(name, this, random.split(), limits);
             this.layer = isForeign ? new Foreign() : tables.layer();
@@ -269,7 +269,7 @@ final class TableCluster {
         }
 
         /** Reports the oracle's view of another member to this one. */
-        private void look(Node seen) {
+        private void observe(Node seen) {
             if (!up || nodes.get(seen.name) != seen) {
                 return;
             }

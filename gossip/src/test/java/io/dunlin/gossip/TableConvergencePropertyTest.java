@@ -32,7 +32,7 @@ class TableConvergencePropertyTest {
     private final List<CompletableFuture<Void>> results = new ArrayList<>();
 
     @Property(tries = 300)
-    void allSeeTheOwnersRowsInTheEnd(@ForAll long seed, @ForAll @IntRange(min = 2, max = 6) int size) {
+    void allMembersEventuallySeeTheOwnersRows(@ForAll long seed, @ForAll @IntRange(min = 2, max = 6) int size) {
         truth.clear();
         logs.clear();
         var random = new SplittableRandom(seed);

@@ -31,7 +31,7 @@ final class TableExperiment {
     private final long seed;
     private final SplittableRandom random;
     private final SimulatedCluster cluster;
-    private final Map<Integer, Carried> layers = new HashMap<>();
+    private final Map<Integer, LazyTables> layers = new HashMap<>();
 
     TableExperiment(int members, double loss, long seed) {
         this.members = members;
@@ -39,7 +39,7 @@ final class TableExperiment {
         this.seed = seed;
         this.random = new SplittableRandom(seed);
         this.cluster = new SimulatedCluster(seed, Options.of(Profile.lan()).withLayer(number -> {
-            var carried = new Carried(new SplittableRandom(seed * 7919 + number));
+            var carried = new LazyTables(new SplittableRandom(seed * 7919 + number));
             layers.put(number, carried);
             return carried;
         }));
@@ -217,8 +217,8 @@ final class TableExperiment {
         return layer(node).tables().table(TABLE);
     }
 
-    private Carried layer(Node node) {
-        Carried layer = layers.get(node.number);
+    private LazyTables layer(Node node) {
+        LazyTables layer = layers.get(node.number);
         if (layer == null) {
             throw new IllegalStateException("no layer on " + node.name);
         }
@@ -267,11 +267,11 @@ final class TableExperiment {
     }
 
     /** A layer that creates its tables when membership starts. */
-    private static final class Carried implements Layer {
+    private static final class LazyTables implements Layer {
         private final SplittableRandom random;
         private @Nullable Tables made;
 
-        Carried(SplittableRandom random) {
+        LazyTables(SplittableRandom random) {
             this.random = random;
         }
 

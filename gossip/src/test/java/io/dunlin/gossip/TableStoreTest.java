@@ -87,7 +87,7 @@ class TableStoreTest {
     }
 
     @Test
-    void rowsAreSeenOnceTheirOwnerIsThere() {
+    void rowsBecomeVisibleWhenTheirOwnerJoins() {
         assertThat(tell("a", 1, 0, row("k", 1, "v"))).isEqualTo(Applied.NEWS);
         assertThat(visible()).isEmpty();
         store.joined("a");
@@ -113,7 +113,7 @@ class TableStoreTest {
     }
 
     @Test
-    void whatAFailedOwnerHadIsForgottenAfterAllItHasWasToldAnew() {
+    void forgotIsReportedAfterAReturningOwnersRows() {
         tell("a", 1, 0, row("k", 1, "v"));
         store.joined("a");
         store.failed("a", 0);
@@ -136,7 +136,7 @@ class TableStoreTest {
     }
 
     @Test
-    void rowsOfAFailedOwnerAreForgottenInTheEnd() {
+    void rowsOfAFailedOwnerAreEventuallyPurged() {
         tell("a", 1, 0, row("k", 1, "v"));
         store.joined("a");
         store.failed("a", 0);
@@ -159,7 +159,7 @@ class TableStoreTest {
     }
 
     @Test
-    void aNewLifeTakesThePlaceOfTheOldWithoutFlapping() {
+    void newGenerationReplacesTheOldWithoutFlapping() {
         tell("a", 1, 0, row("k", 1, "v"), row("l", 2, "w"), row("m", 3, "x"));
         store.joined("a");
         changes.clear();
@@ -171,7 +171,7 @@ class TableStoreTest {
     }
 
     @Test
-    void aNewLifeIsNotSeenUntilItIsKnownWhole() {
+    void newGenerationIsHiddenUntilComplete() {
         tell("a", 1, 0, row("k", 1, "v"));
         store.joined("a");
         store.apply(new RowRange("a", 2, 0, 1, 2, 0, List.of(row("k", 1, "new"))), false, 0);
@@ -181,7 +181,7 @@ class TableStoreTest {
     }
 
     @Test
-    void newsThatIsAheadWaits() {
+    void outOfOrderUpdatesAreBuffered() {
         tell("a", 1, 0, row("k", 1, "v"));
         store.joined("a");
         assertThat(tell("a", 1, 2, row("m", 3, "x"))).isEqualTo(Applied.NEWS);
@@ -192,7 +192,7 @@ class TableStoreTest {
     }
 
     @Test
-    void ofOneKeyTheLongestStandingOwnersRowComesFirst() {
+    void oldestOwnersRowComesFirstForEqualKeys() {
         Function<String, List<String>> owners =
                 key -> store.view("t").rows(key).stream().map(Row::owner).toList();
         store.put("t", "k", Bytes.utf8("mine"), 0);
@@ -206,7 +206,7 @@ class TableStoreTest {
     }
 
     @Test
-    void refusesOwnRowsBeyondItsLimitsAndSaysWhy() {
+    void rejectsLocalRowsBeyondTheLimitsWithAReason() {
         IntStream.range(0, 5).forEach(i -> store.put("t", "k" + i, Bytes.utf8("v"), 0));
         assertThat(store.put("t", "k5", Bytes.utf8("v"), 0))
                 .isEqualTo(new PutResult.Refused("this member has 5 rows, and the limit per member is 5"));
@@ -244,7 +244,7 @@ class TableStoreTest {
     }
 
     @Test
-    void rowsOfAbsentMembersGiveWay() {
+    void rowsOfAbsentMembersAreEvicted() {
         tell("a", 1, 0, row("a1", 1, ""), row("a2", 2, ""), row("a3", 3, ""), row("a4", 4, ""));
         tell("b", 1, 0, row("b1", 1, ""), row("b2", 2, ""), row("b3", 3, ""), row("b4", 4, ""));
         store.joined("b");
@@ -274,7 +274,7 @@ class TableStoreTest {
     }
 
     @Test
-    void summariesAreEqualWhereTheSameIsKnownOfTheSameMembers() {
+    void equalReplicasHaveEqualSummaries() {
         var other = new TableStore("a", 1, LIMITS);
         other.put("t", "k", Bytes.utf8("v"), 0);
         other.apply(new RowRange("me", 10, 0, 0, 0, 0, List.of()), false, 0);

@@ -42,7 +42,7 @@ class TablesTest {
     }
 
     @Test
-    void aChangeIsThereARoundTripLater() {
+    void changeArrivesWithinARoundTrip() {
         start(5);
         put("n0", "k", "v");
         cluster.run(Duration.ofMillis(20));
@@ -51,7 +51,7 @@ class TablesTest {
     }
 
     @Test
-    void whatNobodyWasToldIsFoundByComparing() {
+    void antiEntropyRepairsLostUpdates() {
         start(5);
         cluster.loss = 1;
         put("n0", "k", "v");
@@ -64,7 +64,7 @@ class TablesTest {
     }
 
     @Test
-    void whoeverLackedMemoryForAWhileGoesOnComparing() {
+    void antiEntropySurvivesTemporaryMemoryExhaustion() {
         cluster.pushPullInterval = Duration.ofHours(1);
         start(5);
         cluster.hasMemory = false;
@@ -139,7 +139,7 @@ class TablesTest {
     }
 
     @Test
-    void anOwnerWhoseClockWentBackSupersedesItsOldRowsAllTheSame() {
+    void ownerWhoseClockWentBackStillSupersedesItsOldRows() {
         start(4);
         put("n0", "old", "v");
         put("n0", "older", "v");
@@ -203,7 +203,7 @@ class TablesTest {
     }
 
     @Test
-    void rowsForgedInAnothersNameAreOutlivedByItsNextLife() {
+    void forgedRowsAreSupersededByANewGeneration() {
         start(4);
         put("n0", "k", "v");
         cluster.run(SECOND);
@@ -224,7 +224,7 @@ class TablesTest {
     }
 
     @Test
-    void anotherValueOfTheSameVersionIsFoundAndPutRight() {
+    void divergentValueAtTheSameVersionIsRepaired() {
         start(3);
         put("n0", "k", "v");
         cluster.run(SECOND);
@@ -245,7 +245,7 @@ class TablesTest {
     }
 
     @Test
-    void ownNewsIsNotStarvedByRelayedNews() {
+    void localUpdatesAreNotStarvedByRelayedOnes() {
         start(3);
         cluster.run(SECOND.multipliedBy(5));
         var layer = cluster.node("n0").layer;
@@ -272,7 +272,7 @@ class TablesTest {
     }
 
     @Test
-    void aWatcherBeginsWithWhatIsThereAndIsToldNoMoreOnceClosed() {
+    void watcherReceivesExistingRowsAndStopsWhenClosed() {
         start(2);
         put("n0", "k", "v");
         var told = new ArrayList<RowChange>();
@@ -285,7 +285,7 @@ class TablesTest {
     }
 
     @Test
-    void aWatcherThatThrowsHurtsNobody() {
+    void watcherExceptionsAreIsolated() {
         start(2);
         cluster.node("n0").tables.table("t").watch(change -> {
             throw new IllegalStateException("on purpose");
@@ -296,7 +296,7 @@ class TablesTest {
     }
 
     @Test
-    void refusesWhatFitsNoRow() {
+    void rejectsOversizedKeysValuesAndNames() {
         var tables = cluster.start("n0").tables;
         var table = tables.table("t");
         assertThatIllegalArgumentException()
@@ -317,7 +317,7 @@ class TablesTest {
     }
 
     @Test
-    void digestsOfTenThousandOwnersAreToldInMessagesThatAreAccepted() {
+    void digestsOfTenThousandOwnersAreSentInValidMessages() {
         start(2);
         var node = cluster.node("n0");
         var digests = IntStream.range(0, 10_000)

@@ -27,7 +27,7 @@ final class TurmoilExperiment {
     private final Kind kind;
     private final double loss;
     private long agreedAfter;
-    private long wronged;
+    private long falsePositives;
     private double kilobytes;
 
     /** The kind of disruption. */
@@ -68,7 +68,7 @@ final class TurmoilExperiment {
             if (what == Event.GONE
                     && member.state() == Member.State.DEAD
                     && cluster.node(SimulatedCluster.number(member.name())).isUp()) {
-                wronged++;
+                falsePositives++;
             }
         });
         agreedAfter = cluster.passUntilAgreed(STEP, PATIENCE);
@@ -78,9 +78,9 @@ final class TurmoilExperiment {
 
     private void happen(SimulatedCluster cluster, SplittableRandom random) {
         switch (kind) {
-            case PARTITION -> apart(cluster, members / 2, Duration.ofMinutes(5));
-            case SHORT_PARTITION -> apart(cluster, members / 2, Duration.ofSeconds(45));
-            case ISOLATED -> apart(cluster, 1, Duration.ofMinutes(5));
+            case PARTITION -> partition(cluster, members / 2, Duration.ofMinutes(5));
+            case SHORT_PARTITION -> partition(cluster, members / 2, Duration.ofSeconds(45));
+            case ISOLATED -> partition(cluster, 1, Duration.ofMinutes(5));
             case MASS_RESTART -> {
                 cluster.nodes().forEach(node -> node.host.crash());
                 cluster.pass(Duration.ofSeconds(5));
@@ -92,7 +92,7 @@ final class TurmoilExperiment {
     }
 
     /** Partitions the members below {@code border} from the others for a while. */
-    private void apart(SimulatedCluster cluster, int border, Duration duration) {
+    private void partition(SimulatedCluster cluster, int border, Duration duration) {
         cluster.network().setLoss((from, to) -> from.number() < border == to.number() < border ? loss : 1);
         cluster.pass(duration);
         cluster.network().setLoss((from, to) -> loss);
@@ -138,7 +138,7 @@ final class TurmoilExperiment {
                 kind.words,
                 100 * loss,
                 agreedAfter < 0 ? "not within 5 minutes" : String.format(Locale.ROOT, "%.1f", agreedAfter / 1e9),
-                wronged,
+                falsePositives,
                 kilobytes);
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("slow")
 class TurningKeysLiveTest {
-    private static final int TURNS = 5;
+    private static final int ROTATIONS = 5;
     private static final byte[] RING_KEY = key(100);
 
     private final Deque<AutoCloseable> members = new ArrayDeque<>();
@@ -55,7 +55,7 @@ class TurningKeysLiveTest {
     }
 
     @Test
-    void aMemberOfMemberlistStaysThroughTurns() throws Exception {
+    void memberlistMemberSurvivesKeyRotations() throws Exception {
         GoMember go = started(GoMember.start("go", "-keys", base64(RING_KEY)));
         JavaMember a = started(JavaMember.start(
                 "a", config -> config.encrypted(KeyRing.of(RING_KEY)).join(go.address())));
@@ -63,7 +63,7 @@ class TurningKeysLiveTest {
                 "b", config -> config.encrypted(KeyRing.of(RING_KEY)).join(go.address())));
         a.await("joined b");
         b.await("joined a");
-        for (int turn = 1; turn <= TURNS; turn++) {
+        for (int turn = 1; turn <= ROTATIONS; turn++) {
             List<byte[]> keys = turn == 1 ? List.of(key(1)) : List.of(key(turn), key(turn - 1));
             a.gossip().turnKeys(keys);
             talk(go, a, b, "while one has key " + turn);
@@ -102,7 +102,7 @@ class TurningKeysLiveTest {
     }
 
     @Test
-    void serfStaysThroughTurns() throws Exception {
+    void serfSurvivesKeyRotations() throws Exception {
         SerfMember serf = started(SerfMember.start("serf", "-encrypt=" + base64(RING_KEY)));
         var ours = new ArrayList<BareMember>();
         for (String name : List.of("a", "b")) {
@@ -113,7 +113,7 @@ class TurningKeysLiveTest {
             ours.add(each);
         }
         ours.getFirst().await("joined b");
-        for (int turn = 1; turn <= TURNS; turn++) {
+        for (int turn = 1; turn <= ROTATIONS; turn++) {
             for (BareMember each : ours) {
                 each.turnKeys(List.of(key(turn), key(turn - 1)));
             }

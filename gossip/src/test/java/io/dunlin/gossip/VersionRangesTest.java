@@ -29,19 +29,19 @@ class VersionRangesTest {
     }
 
     @Test
-    void aDelegateVersionThatWeDoNotSpeakIsRefused() {
+    void unsupportedDelegateVersionIsRejected() {
         assertThat(VersionRanges.mismatch(OURS, List.of(member("serf", State.ALIVE, 1, 5, 2, 2, 5, 5))))
                 .isEqualTo("serf uses delegate version 5, expected 2..0");
     }
 
     @Test
-    void aNewcomerThatDoesNotUnderstandUsIsRefused() {
+    void newMemberThatDoesNotSupportOurVersionIsRejected() {
         assertThat(VersionRanges.mismatch(OURS, List.of(member("a", State.ALIVE, 3, 5, 3, 0, 0, 0))))
                 .isEqualTo("me uses protocol version 2, expected 3..5");
     }
 
     @Test
-    void aDeadMemberCountsForWhatItSpeaksButNotForWhatItUnderstands() {
+    void deadMembersVersionIsCheckedButItsRangeIsIgnored() {
         assertThat(VersionRanges.mismatch(OURS, List.of(member("a", State.DEAD, 4, 5, 4, 0, 0, 0))))
                 .isNull();
         assertThat(VersionRanges.mismatch(OURS, List.of(member("a", State.DEAD, 1, 9, 9, 0, 0, 0))))
@@ -49,7 +49,7 @@ class VersionRangesTest {
     }
 
     @Test
-    void aMemberOfWhichNoVersionsAreKnownIsPassedOver() {
+    void memberWithUnknownVersionsIsSkipped() {
         assertThat(VersionRanges.mismatch(OURS, List.of(member("a", State.ALIVE, 0, 0, 0, 0, 0, 0))))
                 .isNull();
     }

@@ -22,7 +22,7 @@ public record AddressPlan(
     private static final long ANYCAST = 128;
 
     /** The minimum IPv6 prefix length, which makes every host number fit in an unsigned long. */
-    static final int SHORTEST_IPV6 = 64;
+    static final int MIN_IPV6_PREFIX = 64;
 
     public static AddressPlan of(Subnet subnet) {
         return new AddressPlan(subnet, null, null);
@@ -41,8 +41,8 @@ public record AddressPlan(
         if (subnet.prefix() == 0) {
             return invalid(subnet + " has prefix length 0 and would cover the entire address space");
         }
-        if (subnet.family() == Family.IPV6 && subnet.prefix() < SHORTEST_IPV6) {
-            return invalid(subnet + " is too large: an IPv6 subnet can be at most a /" + SHORTEST_IPV6
+        if (subnet.family() == Family.IPV6 && subnet.prefix() < MIN_IPV6_PREFIX) {
+            return invalid(subnet + " is too large: an IPv6 subnet can be at most a /" + MIN_IPV6_PREFIX
                     + " (RFC 4291 section 2.5.4)");
         }
         Optional<Refusal> special = SpecialRange.refusal(subnet);
@@ -92,7 +92,7 @@ public record AddressPlan(
 
     long lastUsable() {
         int bits = subnet.hostBits();
-        if (bits == SHORTEST_IPV6) {
+        if (bits == MIN_IPV6_PREFIX) {
             return -1L - ANYCAST;
         }
         long last = (1L << bits) - 1;

@@ -12,7 +12,7 @@ final class CellBranch extends CellNode {
     private final int shift;
     private CellNode[] nodes = NO_NODES;
     /** The cached free runs of the whole node. Computed lazily, and reset to null when a cell changes. */
-    private @Nullable FreeRuns known;
+    private @Nullable FreeRuns cachedRuns;
 
     CellBranch(int shift) {
         this.shift = shift;
@@ -25,13 +25,13 @@ final class CellBranch extends CellNode {
 
     @Override
     void take(long first, long last) {
-        known = null;
+        cachedRuns = null;
         super.take(first, last);
     }
 
     @Override
     void free(long first, long last) {
-        known = null;
+        cachedRuns = null;
         super.free(first, last);
     }
 
@@ -103,18 +103,18 @@ final class CellBranch extends CellNode {
     void runsIn(int part, long first, long last, FreeRuns runs) {
         CellNode node = nodes[place(part)];
         if (first == 0 && last == lastOfPart() && node instanceof CellBranch branch) {
-            branch.tell(runs);
+            branch.appendRuns(runs);
         } else {
             node.runs(first, last, runs);
         }
     }
 
-    private void tell(FreeRuns runs) {
-        FreeRuns own = known;
+    private void appendRuns(FreeRuns runs) {
+        FreeRuns own = cachedRuns;
         if (own == null) {
             own = new FreeRuns();
             runs(0, ((long) PARTS << shift) - 1, own);
-            known = own;
+            cachedRuns = own;
         }
         runs.mixed(own.head(), own.longest(), own.tail());
     }

@@ -2,16 +2,16 @@ package io.dunlin.ipam;
 
 /**
  * A leaf of a {@link CellTree}. Each part has 64 cells, and a mixed part is a word in which bit c is set if cell c is
- * taken. Up to {@value #MOST_PACKED} words are stored in a packed array. Beyond that, the array is indexed directly by
+ * taken. Up to {@value #MAX_PACKED} words are stored in a packed array. Beyond that, the array is indexed directly by
  * part, because shifting packed words took a third of the time in a nearly full pool (IpamBenchmark).
  */
 final class CellLeaf extends CellNode {
-    private static final int MOST_PACKED = 16;
+    private static final int MAX_PACKED = 16;
     /**
      * The number of words below which the array is packed again. The gap to the upper threshold keeps one toggling cell
      * from causing repeated conversions.
      */
-    private static final int FEWEST_SPREAD = 8;
+    private static final int MIN_SPREAD = 8;
 
     private static final long[] NO_WORDS = {};
 
@@ -56,7 +56,7 @@ final class CellLeaf extends CellNode {
 
     @Override
     void insert(int part, boolean isTaken) {
-        if (words.length == MOST_PACKED) {
+        if (words.length == MAX_PACKED) {
             words = spread(words, mixed);
         }
         long word = isTaken ? -1L : 0;
@@ -75,7 +75,7 @@ final class CellLeaf extends CellNode {
     @Override
     void drop(long parts) {
         long left = mixed & ~parts;
-        if (parts != 0 && (!isSpread() || Long.bitCount(left) < FEWEST_SPREAD)) {
+        if (parts != 0 && (!isSpread() || Long.bitCount(left) < MIN_SPREAD)) {
             words = packed(left);
         }
     }
@@ -149,6 +149,6 @@ final class CellLeaf extends CellNode {
     void restore(long fullParts, long mixedParts, long[] mixedWords) {
         full = fullParts;
         mixed = mixedParts;
-        words = mixedWords.length > MOST_PACKED ? spread(mixedWords, mixedParts) : mixedWords;
+        words = mixedWords.length > MAX_PACKED ? spread(mixedWords, mixedParts) : mixedWords;
     }
 }

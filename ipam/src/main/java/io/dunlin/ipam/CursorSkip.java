@@ -23,7 +23,7 @@ final class CursorSkip {
         long left = free * percent / PERCENT;
         while (left > 0) { // Two rounds at most: the rest of the current one, and the next.
             for (Segment segment : segments) {
-                long ahead = segment.isThrough() ? 0 : free(pool, segment.cursor(), segment.last());
+                long ahead = segment.isRoundComplete() ? 0 : free(pool, segment.cursor(), segment.last());
                 if (ahead > left) {
                     segment.moveTo(nthFree(pool, segment, left + 1));
                     return;

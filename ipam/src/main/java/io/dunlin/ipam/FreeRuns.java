@@ -23,10 +23,10 @@ final class FreeRuns {
     /**
      * Appends a block with at least one taken cell, given the lengths of its leading, longest and trailing free runs.
      */
-    void mixed(long first, long most, long last) {
+    void mixed(long first, long longestRun, long last) {
         tail += first;
         endRun();
-        longest = max(longest, most);
+        longest = max(longest, longestRun);
         tail = last;
     }
 

@@ -137,10 +137,10 @@ public final class Ipam {
         return locked(state::toBytes);
     }
 
-    private <T> T locked(Supplier<T> question) {
+    private <T> T locked(Supplier<T> query) {
         lock.lock();
         try {
-            return question.get();
+            return query.get();
         } finally {
             lock.unlock();
         }

@@ -106,27 +106,27 @@ public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Polic
 
     private Optional<Refusal> refusal(AddressPool pool) {
         Subnet range = pool.range();
-        int longest = range.family().bits() - 1;
-        int shortest = range.family() == Family.IPV6 ? AddressPlan.SHORTEST_IPV6 : 1;
+        int maxPrefix = range.family().bits() - 1;
+        int minPrefix = range.family() == Family.IPV6 ? AddressPlan.MIN_IPV6_PREFIX : 1;
         int prefix = pool.subnetPrefix();
         Optional<Refusal> special = SpecialRange.refusal(range);
         if (special.isPresent()) {
             return special;
         }
-        if (range.prefix() > longest) {
+        if (range.prefix() > maxPrefix) {
             return invalid("pool " + range + " is a single address: it cannot be divided into subnets");
         }
-        if (prefix < shortest) {
-            return invalid("mask length " + prefix + " of pool " + range + " is too short: expected " + shortest
-                    + " to " + longest);
+        if (prefix < minPrefix) {
+            return invalid("mask length " + prefix + " of pool " + range + " is too short: expected " + minPrefix
+                    + " to " + maxPrefix);
         }
-        if (prefix > longest) {
+        if (prefix > maxPrefix) {
             return invalid("mask length " + prefix + " of pool " + range
-                    + " leaves no usable address besides the gateway: expected " + shortest + " to " + longest);
+                    + " leaves no usable address besides the gateway: expected " + minPrefix + " to " + maxPrefix);
         }
         if (prefix < range.prefix()) {
             return invalid("a /" + prefix + " subnet is larger than its pool " + range + ": expected a mask length of "
-                    + Math.max(shortest, range.prefix()) + " to " + longest);
+                    + Math.max(minPrefix, range.prefix()) + " to " + maxPrefix);
         }
         if (pool.bits() > AddressPool.MAX_BITS) {
             return invalid(
@@ -146,13 +146,13 @@ public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Polic
 
     private Optional<Refusal> tooMany() {
         for (Family family : Family.values()) {
-            long most = 1L << (AddressPool.MAX_BITS + 1);
+            long maxSubnets = 1L << (AddressPool.MAX_BITS + 1);
             long sum = 0;
             for (AddressPool pool : pools(family)) {
                 sum += pool.size();
-                if (sum > most) {
+                if (sum > maxSubnets) {
                     return invalid("all " + family + " pools together have " + sum + " subnets or more: the maximum is "
-                            + most);
+                            + maxSubnets);
                 }
             }
         }

@@ -63,7 +63,7 @@ public final class IpamState {
         return new ValuePool<>(pool, new NumbersOf(space));
     }
 
-    private record NumbersOf(NumberSpace space) implements ValuePool.Meaning<Integer> {
+    private record NumbersOf(NumberSpace space) implements ValuePool.Mapping<Integer> {
         @Override
         public Integer valueOf(long number) {
             return Math.toIntExact(number);

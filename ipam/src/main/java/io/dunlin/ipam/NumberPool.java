@@ -54,7 +54,7 @@ final class NumberPool {
         this.reserved = reserved;
         reserved.takenRuns(taken::take);
         for (Segment segment : segments) {
-            segment.keepFree(reserved.count(segment.first(), segment.last()));
+            segment.setReserved(reserved.count(segment.first(), segment.last()));
         }
         this.quarantine = new Quarantine(bits, quarantineMillis);
         this.index = new RequesterIndex(bits);
@@ -72,12 +72,12 @@ final class NumberPool {
             if (held != CellTree.NONE) {
                 return new Outcome(Kind.HELD, held);
             }
-            if (!index.hasRoomFor(name)) {
+            if (!index.hasCapacityFor(name)) {
                 return new Outcome(Kind.INDEX_FULL, CellTree.NONE);
             }
             long before = quarantine.of(requester);
             if (before != CellTree.NONE) {
-                return takeBack(before, requester, name);
+                return reclaim(before, requester, name);
             }
         }
         if (!hasFree()) {
@@ -116,11 +116,11 @@ final class NumberPool {
      */
     private long nextOfRound() {
         for (Segment segment : segments) {
-            boolean isOpen = segment.hasFree() && !segment.isThrough();
+            boolean isOpen = segment.hasFree() && !segment.isRoundComplete();
             long number = isOpen ? taken.nextFree(segment.cursor(), segment.last()) : CellTree.NONE;
             if (number != CellTree.NONE) {
-                segment.moveBehind(number);
-                if (segment.isThrough() && segment == segments.getLast()) {
+                segment.movePast(number);
+                if (segment.isRoundComplete() && segment == segments.getLast()) {
                     segments.forEach(Segment::beginRound);
                 }
                 return number;
@@ -138,8 +138,8 @@ final class NumberPool {
         }
     }
 
-    private Outcome takeBack(long number, Requester requester, byte[] name) {
-        quarantine.takeBack(requester);
+    private Outcome reclaim(long number, Requester requester, byte[] name) {
+        quarantine.reclaim(requester);
         index.put(name, number);
         return new Outcome(Kind.GRANTED, number);
     }
@@ -153,11 +153,11 @@ final class NumberPool {
             if (held != CellTree.NONE) {
                 return new Outcome(held == number ? Kind.HELD : Kind.HOLDS_ANOTHER, held);
             }
-            if (!index.hasRoomFor(name)) {
+            if (!index.hasCapacityFor(name)) {
                 return new Outcome(Kind.INDEX_FULL, number);
             }
             if (quarantine.of(requester) == number) {
-                return takeBack(number, requester, name);
+                return reclaim(number, requester, name);
             }
         }
         if (taken.isTaken(number)) {
@@ -204,8 +204,8 @@ final class NumberPool {
 
     /** Frees the numbers whose quarantine has expired. */
     void tick(long nowMillis) {
-        for (var rest = quarantine.next(nowMillis); rest != null; rest = quarantine.next(nowMillis)) {
-            freeRange(rest.first, rest.last);
+        for (var entry = quarantine.next(nowMillis); entry != null; entry = quarantine.next(nowMillis)) {
+            freeRange(entry.first, entry.last);
         }
     }
 
@@ -226,7 +226,7 @@ final class NumberPool {
     }
 
     /** Returns whether every number in the range is allocated anonymously. */
-    boolean isGrantedToNobody(long first, long last) {
+    boolean isGrantedAnonymously(long first, long last) {
         return taken.nextFree(first, last) == CellTree.NONE
                 && reserved.count(first, last) == 0
                 && quarantine.count(first, last) == 0
@@ -260,7 +260,7 @@ final class NumberPool {
             if (index.find(name) != CellTree.NONE) {
                 return true;
             }
-            if (!index.hasRoomFor(name)) {
+            if (!index.hasCapacityFor(name)) {
                 return false;
             }
         }
@@ -332,15 +332,15 @@ final class NumberPool {
      * @throws IllegalArgumentException if one of its numbers is not allocated, or the entries are not in chronological
      *     order
      */
-    void restore(Quarantine.Rest rest) {
-        boolean isRange = Long.compareUnsigned(rest.first, rest.last) <= 0
-                && (rest.first == rest.last || rest.requester.isAnonymous());
+    void restore(Quarantine.Entry entry) {
+        boolean isRange = Long.compareUnsigned(entry.first, entry.last) <= 0
+                && (entry.first == entry.last || entry.requester.isAnonymous());
         check(isRange, "a quarantine entry has an invalid range");
-        boolean isGranted = taken.nextFree(rest.first, rest.last) == CellTree.NONE
-                && reserved.count(rest.first, rest.last) == 0
-                && quarantine.count(rest.first, rest.last) == 0;
+        boolean isGranted = taken.nextFree(entry.first, entry.last) == CellTree.NONE
+                && reserved.count(entry.first, entry.last) == 0
+                && quarantine.count(entry.first, entry.last) == 0;
         check(isGranted, "a quarantined number is not allocated");
-        quarantine.restore(rest);
+        quarantine.restore(entry);
     }
 
     /**

@@ -2,7 +2,7 @@ package io.dunlin.ipam;
 
 import static io.dunlin.ipam.StateFormat.check;
 
-import io.dunlin.ipam.Quarantine.Rest;
+import io.dunlin.ipam.Quarantine.Entry;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,8 +19,8 @@ import java.nio.ByteBuffer;
  * </pre>
  */
 final class PoolFormat {
-    private static final int REST = 3 * Long.BYTES + 1;
-    private static final int HOLDING = Long.BYTES + 1;
+    private static final int MIN_QUARANTINE_ENTRY_SIZE = 3 * Long.BYTES + 1;
+    private static final int MIN_HOLDER_SIZE = Long.BYTES + 1;
 
     private PoolFormat() {}
 
@@ -30,13 +30,13 @@ final class PoolFormat {
         }
         out.writeLong(pool.quarantine().nowMillis());
         write(pool.taken().root(), out);
-        var rests = pool.quarantine().rests();
-        out.writeInt(rests.size());
-        for (Rest rest : rests) {
-            out.writeLong(rest.first);
-            out.writeLong(rest.last);
-            out.writeLong(rest.untilMillis);
-            StateFormat.write(rest.requester.utf8(), out);
+        var entries = pool.quarantine().entries();
+        out.writeInt(entries.size());
+        for (Entry entry : entries) {
+            out.writeLong(entry.first);
+            out.writeLong(entry.last);
+            out.writeLong(entry.untilMillis);
+            StateFormat.write(entry.requester.utf8(), out);
         }
         out.writeInt(pool.index().size());
         pool.index().writeTo(out);
@@ -76,11 +76,11 @@ final class PoolFormat {
         }
         pool.quarantine().restoreTime(in.getLong());
         pool.restore(CellTree.of(readBranch(pool.taken().root().shift(), in)), cursors, first, last);
-        int rests = StateFormat.count(in, REST);
-        for (int i = 0; i < rests; i++) {
-            pool.restore(new Rest(in.getLong(), in.getLong(), in.getLong(), StateFormat.readRequester(in)));
+        int entries = StateFormat.count(in, MIN_QUARANTINE_ENTRY_SIZE);
+        for (int i = 0; i < entries; i++) {
+            pool.restore(new Entry(in.getLong(), in.getLong(), in.getLong(), StateFormat.readRequester(in)));
         }
-        int holdings = StateFormat.count(in, HOLDING);
+        int holdings = StateFormat.count(in, MIN_HOLDER_SIZE);
         long before = 0;
         for (int i = 0; i < holdings; i++) {
             long number = in.getLong();

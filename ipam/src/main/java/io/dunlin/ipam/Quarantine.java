@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Quarantine {
     /** A range of cells released at the same time. Only anonymous entries span more than one cell. */
-    static final class Rest {
+    static final class Entry {
         final long first;
         long last;
         final long untilMillis;
         Requester requester;
-        private boolean isOver;
+        private boolean isReclaimed;
 
-        Rest(long first, long last, long untilMillis, Requester requester) {
+        Entry(long first, long last, long untilMillis, Requester requester) {
             this.first = first;
             this.last = last;
             this.untilMillis = untilMillis;
@@ -32,9 +32,9 @@ final class Quarantine {
      * The entries in expiry order. The last entry is never a reclaimed one, so the next entry may be merged into it.
      */
     // small initial capacity, because most pools have an empty quarantine
-    private final ArrayDeque<Rest> rests = new ArrayDeque<>(1);
+    private final ArrayDeque<Entry> entries = new ArrayDeque<>(1);
 
-    private final Map<Requester, Rest> ofRequester = new HashMap<>(1);
+    private final Map<Requester, Entry> byRequester = new HashMap<>(1);
     private final CellTree cells;
     /** The latest timestamp seen, in milliseconds. It never decreases. */
     private long nowMillis = Long.MIN_VALUE;
@@ -73,20 +73,20 @@ final class Quarantine {
      * Returns the cell that the requester released last if it is still quarantined, or otherwise {@link CellTree#NONE}.
      */
     long of(Requester requester) {
-        Rest rest = ofRequester.get(requester);
-        return rest == null ? CellTree.NONE : rest.first;
+        Entry entry = byRequester.get(requester);
+        return entry == null ? CellTree.NONE : entry.first;
     }
 
     /** Advances the time to {@code now}, and removes and returns the next expired entry, or null if there is none. */
     @Nullable
-    Rest next(long now) {
+    Entry next(long now) {
         nowMillis = Math.max(nowMillis, now);
-        for (Rest rest = rests.peek(); rest != null && rest.untilMillis <= nowMillis; rest = rests.peek()) {
-            rests.remove();
-            if (!rest.isOver) {
-                ofRequester.remove(rest.requester, rest);
-                cells.free(rest.first, rest.last);
-                return rest;
+        for (Entry entry = entries.peek(); entry != null && entry.untilMillis <= nowMillis; entry = entries.peek()) {
+            entries.remove();
+            if (!entry.isReclaimed) {
+                byRequester.remove(entry.requester, entry);
+                cells.free(entry.first, entry.last);
+                return entry;
             }
         }
         return null;
@@ -94,45 +94,45 @@ final class Quarantine {
 
     void add(long cell, Requester requester) {
         long until = nowMillis > Long.MAX_VALUE - millis ? Long.MAX_VALUE : nowMillis + millis;
-        add(new Rest(cell, cell, until, requester));
+        add(new Entry(cell, cell, until, requester));
     }
 
     /** Appends an entry, merging it into the previous one if possible. */
-    void add(Rest rest) {
-        cells.take(rest.first, rest.last);
-        Rest before = rests.peekLast();
-        if (rest.requester.isAnonymous()) {
+    void add(Entry entry) {
+        cells.take(entry.first, entry.last);
+        Entry before = entries.peekLast();
+        if (entry.requester.isAnonymous()) {
             if (before != null
                     && before.requester.isAnonymous()
-                    && before.untilMillis == rest.untilMillis
-                    && before.last + 1 == rest.first) {
-                before.last = rest.last;
+                    && before.untilMillis == entry.untilMillis
+                    && before.last + 1 == entry.first) {
+                before.last = entry.last;
                 return;
             }
         } else {
-            Rest earlier = ofRequester.put(rest.requester, rest);
+            Entry earlier = byRequester.put(entry.requester, entry);
             if (earlier != null) {
                 earlier.requester = Requester.ANONYMOUS;
             }
         }
-        rests.add(rest);
+        entries.add(entry);
     }
 
     /** Removes the cell that the requester released last from quarantine, so that the requester can reclaim it. */
-    void takeBack(Requester requester) {
-        Rest rest = ofRequester.remove(requester);
-        if (rest != null) {
-            rest.isOver = true;
-            cells.free(rest.first, rest.last);
-            for (Rest tail = rests.peekLast(); tail != null && tail.isOver; tail = rests.peekLast()) {
-                rests.removeLast();
+    void reclaim(Requester requester) {
+        Entry entry = byRequester.remove(requester);
+        if (entry != null) {
+            entry.isReclaimed = true;
+            cells.free(entry.first, entry.last);
+            for (Entry tail = entries.peekLast(); tail != null && tail.isReclaimed; tail = entries.peekLast()) {
+                entries.removeLast();
             }
         }
     }
 
     /** Returns the pending entries in expiry order. */
-    List<Rest> rests() {
-        return rests.stream().filter(rest -> !rest.isOver).toList();
+    List<Entry> entries() {
+        return entries.stream().filter(entry -> !entry.isReclaimed).toList();
     }
 
     /** Sets the time during deserialization, before the entries are restored. */
@@ -145,17 +145,17 @@ final class Quarantine {
      *
      * @throws IllegalArgumentException if the entry cannot validly follow the existing ones
      */
-    void restore(Rest rest) {
-        Rest before = rests.peekLast();
+    void restore(Entry entry) {
+        Entry before = entries.peekLast();
         boolean isInOrder = millis > 0
-                && rest.untilMillis > nowMillis
-                && (before == null || before.untilMillis <= rest.untilMillis)
-                && !ofRequester.containsKey(rest.requester);
+                && entry.untilMillis > nowMillis
+                && (before == null || before.untilMillis <= entry.untilMillis)
+                && !byRequester.containsKey(entry.requester);
         StateFormat.check(isInOrder, "a quarantine entry is out of order");
-        cells.take(rest.first, rest.last);
-        if (!rest.requester.isAnonymous()) {
-            ofRequester.put(rest.requester, rest);
+        cells.take(entry.first, entry.last);
+        if (!entry.requester.isAnonymous()) {
+            byRequester.put(entry.requester, entry);
         }
-        rests.add(rest); // not merged: a requester's earlier entry also becomes anonymous, but stays separate
+        entries.add(entry); // not merged: a requester's earlier entry also becomes anonymous, but stays separate
     }
 }

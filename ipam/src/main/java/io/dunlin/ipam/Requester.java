@@ -31,14 +31,14 @@ public record Requester(String name) implements Comparable<Requester> {
             throw new IllegalArgumentException("requester name of " + length + " bytes is too long (the maximum is "
                     + MAX_BYTES + "): " + Refusal.Invalid.quote(name));
         }
-        if (hasHalfPair(name)) {
+        if (hasUnpairedSurrogate(name)) {
             throw new IllegalArgumentException(
                     "requester name contains an unpaired surrogate: " + Refusal.Invalid.quote(name));
         }
     }
 
     /** Returns whether {@code name} contains an unpaired surrogate, which UTF-8 cannot encode. */
-    private static boolean hasHalfPair(String name) {
+    private static boolean hasUnpairedSurrogate(String name) {
         for (int i = 0; i < name.length(); i++) {
             if (Character.isSurrogate(name.charAt(i))) {
                 boolean isPair = Character.isHighSurrogate(name.charAt(i))

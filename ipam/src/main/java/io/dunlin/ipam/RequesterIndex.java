@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * names, an entry takes about 50 bytes, compared with 150 in a {@code HashMap}.
  *
  * <p>Names are untrusted, so an attacker can force any number of them into one bucket. A bucket therefore holds at most
- * {@value #MOST_IN_BUCKET} entries, which ordinary names never reach, and further names overflow into a sorted tree. A
+ * {@value #MAX_CHAIN_LENGTH} entries, which ordinary names never reach, and further names overflow into a sorted tree. A
  * keyed hash would also work, but there is no source for the key, because the state must depend only on the commands
  * applied.
  */
@@ -33,7 +33,7 @@ final class RequesterIndex {
      * The maximum chain length. At a load factor of 0.5, the probability that any of sixteen million buckets reaches it
      * by chance is 1 in 10<sup>12</sup>.
      */
-    static final int MOST_IN_BUCKET = 16;
+    static final int MAX_CHAIN_LENGTH = 16;
 
     /** The initial number of buckets, which is small because most pools have few named requesters or none. */
     private static final int MIN_BUCKETS = 2;
@@ -46,16 +46,16 @@ final class RequesterIndex {
     private static final int MAX_ENTRY_BYTES = Integer.MAX_VALUE - 64;
 
     /** The size in bytes above which gaps are reused through free lists. Below it, compaction is cheaper. */
-    private static final int LARGE = 1 << 16;
+    private static final int FREE_LIST_THRESHOLD = 1 << 16;
 
-    private static final byte[] NOTHING = {};
+    private static final byte[] NO_BYTES = {};
     private static final int[] NONE_REUSABLE = {};
     private static final int NO_ENTRY = -1;
 
     /** For each bucket, the offset of its first entry plus one, or 0 if it is empty. */
     private int[] buckets = NO_BUCKETS;
 
-    private byte[] entries = NOTHING;
+    private byte[] entries = NO_BYTES;
     private int end;
     /** The number of bytes below {@link #end} that belong to removed entries. */
     private int dead;
@@ -67,7 +67,7 @@ final class RequesterIndex {
     private int[] reusable = NONE_REUSABLE;
 
     /** The cells of requesters whose bucket was full. */
-    private NavigableMap<byte[], Long> crowded = Collections.emptyNavigableMap();
+    private NavigableMap<byte[], Long> overflow = Collections.emptyNavigableMap();
 
     private int size;
     /** The cells that have a named holder, which anonymous requesters must not release. */
@@ -96,10 +96,10 @@ final class RequesterIndex {
                 return cellAt(entry);
             }
         }
-        return crowded.isEmpty() ? CellTree.NONE : crowded.getOrDefault(name, CellTree.NONE);
+        return overflow.isEmpty() ? CellTree.NONE : overflow.getOrDefault(name, CellTree.NONE);
     }
 
-    boolean hasRoomFor(byte[] name) {
+    boolean hasCapacityFor(byte[] name) {
         return (long) end - dead + NAME_AT + name.length <= MAX_ENTRY_BYTES;
     }
 
@@ -110,10 +110,10 @@ final class RequesterIndex {
         }
         int bucket = bucketOf(name);
         if (isFull(bucket)) {
-            if (crowded.isEmpty()) {
-                crowded = new TreeMap<>(Arrays::compare);
+            if (overflow.isEmpty()) {
+                overflow = new TreeMap<>(Arrays::compare);
             }
-            crowded.put(name.clone(), cell);
+            overflow.put(name.clone(), cell);
         } else {
             int entry = append(name, cell); // may compact, which moves all other entries
             link(bucket, entry);
@@ -127,7 +127,7 @@ final class RequesterIndex {
         for (int entry = first(bucket); entry != NO_ENTRY; entry = next(entry)) {
             count++;
         }
-        return count >= MOST_IN_BUCKET;
+        return count >= MAX_CHAIN_LENGTH;
     }
 
     /** Removes the entry of a requester, which must be in the index. */
@@ -144,7 +144,7 @@ final class RequesterIndex {
             }
             before = entry;
         }
-        cells.free(Objects.requireNonNull(crowded.remove(name)));
+        cells.free(Objects.requireNonNull(overflow.remove(name)));
     }
 
     private void unlink(int bucket, int before, int entry) {
@@ -159,7 +159,7 @@ final class RequesterIndex {
     /** Makes the space of an unlinked entry available for reuse. */
     private void drop(int entry) {
         dead += NAME_AT + lengthAt(entry);
-        if (end > LARGE) {
+        if (end > FREE_LIST_THRESHOLD) {
             if (reusable.length == 0) {
                 reusable = new int[Requester.MAX_BYTES + 1];
             }
@@ -291,11 +291,11 @@ final class RequesterIndex {
 
     /** Writes all requesters in cell order: cell (8 bytes), name length (1), name. */
     void writeTo(DataOutputStream out) throws IOException {
-        var names = new ArrayList<>(crowded.keySet());
+        var names = new ArrayList<>(overflow.keySet());
         var byCell = new long[size];
         int count = 0;
         for (byte[] name : names) {
-            byCell[count++] = signed(Objects.requireNonNull(crowded.get(name)));
+            byCell[count++] = signed(Objects.requireNonNull(overflow.get(name)));
         }
         for (int bucket = 0; bucket < buckets.length; bucket++) {
             for (int entry = first(bucket); entry != NO_ENTRY; entry = next(entry)) {
@@ -306,7 +306,7 @@ final class RequesterIndex {
         // the offset of each entry or, if negative, the complement of its index among the overflow names
         var where = new int[size];
         for (int i = 0; i < names.size(); i++) {
-            long cell = Objects.requireNonNull(crowded.get(names.get(i)));
+            long cell = Objects.requireNonNull(overflow.get(names.get(i)));
             where[Arrays.binarySearch(byCell, signed(cell))] = ~i;
         }
         for (int bucket = 0; bucket < buckets.length; bucket++) {

@@ -46,7 +46,7 @@ final class Segment {
         return size;
     }
 
-    void keepFree(long count) {
+    void setReserved(long count) {
         size = last - first + 1 - count;
     }
 
@@ -71,7 +71,7 @@ final class Segment {
     }
 
     /** Moves the cursor to just after {@code number}. */
-    void moveBehind(long number) {
+    void movePast(long number) {
         cursor = number + 1;
     }
 
@@ -81,7 +81,7 @@ final class Segment {
     }
 
     /** Returns whether the current round has passed all numbers of this segment. */
-    boolean isThrough() {
+    boolean isRoundComplete() {
         return cursor == last + 1;
     }
 

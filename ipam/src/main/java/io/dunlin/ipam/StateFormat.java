@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class StateFormat {
     private static final byte[] MAGIC = "DUNLINIP".getBytes(US_ASCII);
     private static final int VERSION = 1;
-    private static final int SUM = Integer.BYTES;
+    private static final int CHECKSUM_SIZE = Integer.BYTES;
 
     private static final int ADDRESS = 2 * Long.BYTES;
     private static final int SUBNET = ADDRESS + 1;
@@ -59,7 +59,7 @@ final class StateFormat {
             for (NumberSpace space : NumberSpace.values()) {
                 PoolFormat.write(state.numbers(space).numbers(), out);
             }
-            out.writeInt(sum(bytes.toByteArray(), bytes.size()));
+            out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
         } catch (IOException e) {
             throw new UncheckedIOException("writing to a byte array cannot fail", e);
         }
@@ -120,15 +120,16 @@ final class StateFormat {
     }
 
     static IpamState decode(byte[] bytes, UsageListener listener) throws MalformedStateException {
-        if (bytes.length < MAGIC.length + 1 + SUM || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+        if (bytes.length < MAGIC.length + 1 + CHECKSUM_SIZE
+                || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
             throw new MalformedStateException("not an IPAM state: the magic number is missing");
         }
         if (bytes[MAGIC.length] != VERSION) {
             throw new MalformedStateException(
                     "unsupported format version " + (bytes[MAGIC.length] & 0xff) + ": expected " + VERSION);
         }
-        int end = bytes.length - SUM;
-        if (ByteBuffer.wrap(bytes).getInt(end) != sum(bytes, end)) {
+        int end = bytes.length - CHECKSUM_SIZE;
+        if (ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes, end)) {
             throw new MalformedStateException("truncated or corrupt: checksum mismatch");
         }
         try {
@@ -238,15 +239,15 @@ final class StateFormat {
         return count;
     }
 
-    static void check(boolean isSo, String otherwise) {
-        if (!isSo) {
-            throw new IllegalArgumentException(otherwise);
+    static void check(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
         }
     }
 
-    private static int sum(byte[] bytes, int length) {
-        var sum = new CRC32C();
-        sum.update(bytes, 0, length);
-        return (int) sum.getValue();
+    private static int checksum(byte[] bytes, int length) {
+        var checksum = new CRC32C();
+        checksum.update(bytes, 0, length);
+        return (int) checksum.getValue();
     }
 }

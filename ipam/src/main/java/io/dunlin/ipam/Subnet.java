@@ -17,13 +17,13 @@ public record Subnet(Address base, int prefix) implements Comparable<Subnet> {
     private static final Pattern TEXT = Pattern.compile("([^/]{1,64})/(0|[1-9][0-9]{0,2})");
 
     public Subnet {
-        String reason = reasonAgainst(base, prefix);
+        String reason = validationError(base, prefix);
         if (!reason.isEmpty()) {
             throw new IllegalArgumentException(reason);
         }
     }
 
-    private static String reasonAgainst(Address base, int prefix) {
+    private static String validationError(Address base, int prefix) {
         int bits = base.family().bits();
         if (prefix < 0 || prefix > bits) {
             return "prefix length /" + prefix + " of " + base + " is out of range: expected 0 to " + bits;
@@ -47,7 +47,7 @@ public record Subnet(Address base, int prefix) implements Comparable<Subnet> {
         int prefix = Integer.parseInt(matcher.group(2));
         return switch (Address.read(matcher.group(1))) {
             case Granted<Address>(Address base) -> {
-                String reason = reasonAgainst(base, prefix);
+                String reason = validationError(base, prefix);
                 yield reason.isEmpty() ? new Granted<>(new Subnet(base, prefix)) : Invalid.because(reason);
             }
             case Refused<Address>(Refusal why) -> new Refused<>(why);

@@ -4,7 +4,7 @@ import io.dunlin.ipam.Refusal.Invalid;
 import java.util.List;
 
 /** The address pool of one subnet, indexed by host number. */
-final class SubnetAddresses implements ValuePool.Meaning<Address> {
+final class SubnetAddresses implements ValuePool.Mapping<Address> {
     private final AddressPlan plan;
     private final ValuePool<Address> addresses;
 
@@ -74,9 +74,9 @@ final class SubnetAddresses implements ValuePool.Meaning<Address> {
     }
 
     Result<Address> release(Address address, Requester requester, long nowMillis) {
-        boolean canBe =
+        boolean isUsable =
                 plan.subnet().contains(address) && plan.isUsable(plan.subnet().hostOf(address));
-        return canBe
+        return isUsable
                 ? addresses.release(plan.subnet().hostOf(address), requester, nowMillis)
                 : new Result.Refused<>(new Refusal.NotHeld(requester, address.toString()));
     }

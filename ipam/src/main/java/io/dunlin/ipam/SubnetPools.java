@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
  * different size or lies outside them, is tracked separately as an "other" subnet. It blocks every pool subnet that it
  * overlaps.
  */
-final class SubnetPools implements ValuePool.Meaning<Subnet> {
+final class SubnetPools implements ValuePool.Mapping<Subnet> {
     /** A pool and the range of numbers assigned to its subnets. */
-    private record Cut(AddressPool pool, Segment segment) {
+    private record NumberedPool(AddressPool pool, Segment segment) {
         Subnet subnet(long number) {
             return pool.subnet(number - segment.first());
         }
@@ -32,10 +32,10 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
     }
 
     /** The range of numbers of the pool subnets that a subnet overlaps. */
-    private record Touched(long first, long last) {}
+    private record Overlap(long first, long last) {}
 
     private final Family family;
-    private final List<Cut> cuts = new ArrayList<>();
+    private final List<NumberedPool> numberedPools = new ArrayList<>();
     private final ValuePool<Subnet> subnets;
     private final DisjointSubnets<Boolean> excluded = new DisjointSubnets<>();
     private final DisjointSubnets<Requester> others = new DisjointSubnets<>();
@@ -50,11 +50,11 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
         this.family = family;
         long next = 0;
         for (AddressPool pool : config.pools(family)) {
-            cuts.add(new Cut(pool, new Segment(next, next + pool.size() - 1)));
+            numberedPools.add(new NumberedPool(pool, new Segment(next, next + pool.size() - 1)));
             next += pool.size();
         }
         int bits = Math.max(1, Long.SIZE - Long.numberOfLeadingZeros(next));
-        var segments = cuts.stream().map(Cut::segment).toList();
+        var segments = numberedPools.stream().map(NumberedPool::segment).toList();
         var reserved = new CellTree(bits);
         exclude(config.exclusions(), reserved);
         var numbers = new NumberPool(
@@ -70,27 +70,27 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
                 .filter(exclusion -> excluded.overlapping(exclusion) == null)
                 .forEach(exclusion -> {
                     excluded.put(exclusion, true);
-                    touched(exclusion).forEach(touched -> reserved.take(touched.first(), touched.last()));
+                    overlaps(exclusion).forEach(overlaps -> reserved.take(overlaps.first(), overlaps.last()));
                 });
     }
 
     /** Returns a refusal if the exclusions leave a pool without any subnets. */
     Optional<Refusal> refusal() {
-        return cuts.stream()
-                .filter(cut -> cut.segment().size() == 0)
+        return numberedPools.stream()
+                .filter(numbered -> numbered.segment().size() == 0)
                 .findFirst()
-                .map(cut -> new Refusal.Invalid("pool " + cut.pool() + " is empty: all of its "
-                        + cut.pool().size() + " subnets overlap excluded networks"));
+                .map(numbered -> new Refusal.Invalid("pool " + numbered.pool() + " is empty: all of its "
+                        + numbered.pool().size() + " subnets overlap excluded networks"));
     }
 
     ValuePool<Subnet> pool() {
         return subnets;
     }
 
-    private Cut cutOf(long number) {
-        for (Cut cut : cuts) {
-            if (cut.segment().contains(number)) {
-                return cut;
+    private NumberedPool poolOf(long number) {
+        for (NumberedPool numbered : numberedPools) {
+            if (numbered.segment().contains(number)) {
+                return numbered;
             }
         }
         throw new IllegalArgumentException("no " + family + " subnet has number " + number);
@@ -98,19 +98,21 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
 
     @Override
     public Subnet valueOf(long number) {
-        return cutOf(number).subnet(number);
+        return poolOf(number).subnet(number);
     }
 
     @Override
     public String name() {
-        return cuts.isEmpty()
+        return numberedPools.isEmpty()
                 ? "the empty list of " + family + " pools"
-                : cuts.stream().map(cut -> cut.pool().toString()).collect(Collectors.joining(", "));
+                : numberedPools.stream()
+                        .map(numbered -> numbered.pool().toString())
+                        .collect(Collectors.joining(", "));
     }
 
     @Override
     public String nameOf(Segment segment) {
-        return cutOf(segment.first()).pool().toString();
+        return poolOf(segment.first()).pool().toString();
     }
 
     boolean canGrant(Requester requester, long nowMillis) {
@@ -140,17 +142,17 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
         if (other != null) {
             return new Refused<>(new Overlaps(wanted, other.getKey(), "the allocated subnet"));
         }
-        for (Cut cut : cuts) {
-            if (isOf(cut, wanted)) {
-                return claimOwn(cut.numberOf(wanted.base()), wanted, requester, nowMillis);
+        for (NumberedPool numbered : numberedPools) {
+            if (isPoolSubnet(numbered, wanted)) {
+                return claimOwn(numbered.numberOf(wanted.base()), wanted, requester, nowMillis);
             }
         }
         return claimOther(wanted, requester);
     }
 
-    private static boolean isOf(Cut cut, Subnet subnet) {
-        return cut.pool().subnetPrefix() == subnet.prefix()
-                && cut.pool().range().contains(subnet);
+    private static boolean isPoolSubnet(NumberedPool numbered, Subnet subnet) {
+        return numbered.pool().subnetPrefix() == subnet.prefix()
+                && numbered.pool().range().contains(subnet);
     }
 
     private Result<Subnet> claimOwn(long number, Subnet wanted, Requester requester, long nowMillis) {
@@ -162,8 +164,8 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
 
     private Result<Subnet> claimOther(Subnet wanted, Requester requester) {
         NumberPool numbers = subnets.numbers();
-        List<Touched> touched = touched(wanted);
-        for (Touched range : touched) {
+        List<Overlap> overlaps = overlaps(wanted);
+        for (Overlap range : overlaps) {
             long taken = numbers.nextTaken(range.first());
             if (taken == CellTree.NONE || taken > range.last() || isShared(taken, wanted)) {
                 continue;
@@ -174,7 +176,7 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
                             ? new InQuarantine(with.toString(), numbers.quarantineMillis())
                             : new Overlaps(wanted, with, "the allocated subnet"));
         }
-        for (Touched range : touched) {
+        for (Overlap range : overlaps) {
             // otherwise the pool subnet is shared, and already blocked
             if (numbers.nextTaken(range.first()) != range.first()) {
                 numbers.takeRange(range.first(), range.last());
@@ -207,9 +209,9 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
             releaseOther(subnet, requester);
             return new Granted<>(subnet);
         }
-        for (Cut cut : cuts) {
-            if (isOf(cut, subnet)) {
-                return subnets.release(cut.numberOf(subnet.base()), requester, nowMillis);
+        for (NumberedPool numbered : numberedPools) {
+            if (isPoolSubnet(numbered, subnet)) {
+                return subnets.release(numbered.numberOf(subnet.base()), requester, nowMillis);
             }
         }
         return new Refused<>(new NotHeld(requester, subnet.toString()));
@@ -218,7 +220,7 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
     private void releaseOther(Subnet subnet, Requester requester) {
         others.remove(subnet);
         otherOf.remove(requester, subnet);
-        for (Touched range : touched(subnet)) {
+        for (Overlap range : overlaps(subnet)) {
             if (!isShared(range.first(), subnet)) {
                 subnets.numbers().freeRange(range.first(), range.last());
             }
@@ -226,17 +228,18 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
     }
 
     /** Returns, for each pool, the numbers of its subnets that overlap {@code subnet}. */
-    private List<Touched> touched(Subnet subnet) {
-        var touched = new ArrayList<Touched>();
-        for (Cut cut : cuts) {
-            Subnet range = cut.pool().range();
+    private List<Overlap> overlaps(Subnet subnet) {
+        var overlaps = new ArrayList<Overlap>();
+        for (NumberedPool numbered : numberedPools) {
+            Subnet range = numbered.pool().range();
             if (subnet.contains(range)) {
-                touched.add(new Touched(cut.segment().first(), cut.segment().last()));
+                overlaps.add(new Overlap(
+                        numbered.segment().first(), numbered.segment().last()));
             } else if (range.contains(subnet)) {
-                touched.add(new Touched(cut.numberOf(subnet.base()), cut.numberOf(subnet.last())));
+                overlaps.add(new Overlap(numbered.numberOf(subnet.base()), numbered.numberOf(subnet.last())));
             }
         }
-        return touched;
+        return overlaps;
     }
 
     private Optional<Subnet> heldBy(Requester requester) {
@@ -253,8 +256,9 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
         if (other != null) {
             return other.getKey().equals(subnet) && other.getValue().equals(requester);
         }
-        return cuts.stream()
-                .anyMatch(cut -> isOf(cut, subnet) && subnets.numbers().isHeld(cut.numberOf(subnet.base()), requester));
+        return numberedPools.stream()
+                .anyMatch(numbered -> isPoolSubnet(numbered, subnet)
+                        && subnets.numbers().isHeld(numbered.numberOf(subnet.base()), requester));
     }
 
     boolean isGranted(Subnet subnet) {
@@ -262,8 +266,9 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
         if (other != null) {
             return other.getKey().equals(subnet);
         }
-        return cuts.stream()
-                .anyMatch(cut -> isOf(cut, subnet) && subnets.numbers().isGranted(cut.numberOf(subnet.base())));
+        return numberedPools.stream()
+                .anyMatch(numbered -> isPoolSubnet(numbered, subnet)
+                        && subnets.numbers().isGranted(numbered.numberOf(subnet.base())));
     }
 
     /** Returns the allocated subnets that are not pool subnets, in address order. */
@@ -273,7 +278,7 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
 
     /** Returns the total number of subnets in all pools. */
     long size() {
-        return cuts.isEmpty() ? 0 : cuts.getLast().segment().last() + 1;
+        return numberedPools.isEmpty() ? 0 : numberedPools.getLast().segment().last() + 1;
     }
 
     /**
@@ -284,16 +289,16 @@ final class SubnetPools implements ValuePool.Meaning<Subnet> {
     void restore(Subnet subnet, Requester requester) {
         boolean isOther = subnet.family() == family
                 && AddressPlan.of(subnet).refusal().isEmpty()
-                && cuts.stream().noneMatch(cut -> isOf(cut, subnet))
+                && numberedPools.stream().noneMatch(numbered -> isPoolSubnet(numbered, subnet))
                 && excluded.overlapping(subnet) == null
                 && others.overlapping(subnet) == null;
         StateFormat.check(isOther, subnet + " cannot have been allocated");
         StateFormat.check(
                 requester.isAnonymous() || heldBy(requester).isEmpty(), requester + " holds more than one subnet");
         NumberPool numbers = subnets.numbers();
-        for (Touched range : touched(subnet)) {
+        for (Overlap range : overlaps(subnet)) {
             StateFormat.check(
-                    numbers.isGrantedToNobody(range.first(), range.last()) || isShared(range.first(), subnet),
+                    numbers.isGrantedAnonymously(range.first(), range.last()) || isShared(range.first(), subnet),
                     "pool subnets are free although " + subnet + " overlaps them");
         }
         others.put(subnet, requester);

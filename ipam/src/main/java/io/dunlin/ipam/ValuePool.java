@@ -11,7 +11,7 @@ import java.util.List;
  */
 final class ValuePool<T> {
     /** Maps numbers to values, and names the pool. Names are built on demand, because there may be a million pools. */
-    interface Meaning<T> {
+    interface Mapping<T> {
         T valueOf(long number);
 
         /** Returns the name of the whole pool, for refusals. */
@@ -22,11 +22,11 @@ final class ValuePool<T> {
     }
 
     private final NumberPool numbers;
-    private final Meaning<T> meaning;
+    private final Mapping<T> mapping;
 
-    ValuePool(NumberPool numbers, Meaning<T> meaning) {
+    ValuePool(NumberPool numbers, Mapping<T> mapping) {
         this.numbers = numbers;
-        this.meaning = meaning;
+        this.mapping = mapping;
     }
 
     NumberPool numbers() {
@@ -48,13 +48,13 @@ final class ValuePool<T> {
     private Result<T> result(NumberPool.Outcome outcome, long wanted, Requester requester) {
         long number = outcome.number();
         return switch (outcome.kind()) {
-            case GRANTED, HELD, RELEASED -> new Granted<>(meaning.valueOf(number));
+            case GRANTED, HELD, RELEASED -> new Granted<>(mapping.valueOf(number));
             case EXHAUSTED -> new Refused<>(exhausted());
             case INDEX_FULL ->
                 Refusal.Invalid.because(
-                        meaning.name() + " cannot store the name of another requester: its index is full");
+                        mapping.name() + " cannot store the name of another requester: its index is full");
             case TAKEN -> new Refused<>(new Refusal.Taken(text(number)));
-            case RESERVED -> new Refused<>(new Refusal.Reserved(text(number), meaning.name()));
+            case RESERVED -> new Refused<>(new Refusal.Reserved(text(number), mapping.name()));
             case IN_QUARANTINE -> new Refused<>(new Refusal.InQuarantine(text(number), numbers.quarantineMillis()));
             case HOLDS_ANOTHER -> new Refused<>(new Refusal.HoldsAnother(requester, text(number), text(wanted)));
             case NOT_HELD -> new Refused<>(new Refusal.NotHeld(requester, text(number)));
@@ -68,11 +68,11 @@ final class ValuePool<T> {
             size += segment.size();
             used += segment.used();
         }
-        return new Refusal.Exhausted(meaning.name(), size, used);
+        return new Refusal.Exhausted(mapping.name(), size, used);
     }
 
     private String text(long number) {
-        return String.valueOf(meaning.valueOf(number));
+        return String.valueOf(mapping.valueOf(number));
     }
 
     List<Usage> usage() {
@@ -82,7 +82,7 @@ final class ValuePool<T> {
     private Usage usage(Segment segment) {
         long inQuarantine = numbers.inQuarantine(segment);
         return new Usage(
-                meaning.nameOf(segment),
+                mapping.nameOf(segment),
                 segment.size(),
                 segment.used() - inQuarantine,
                 inQuarantine,

@@ -129,7 +129,7 @@ class CellTreePropertyTest {
     }
 
     @Test
-    void reachesTheHighestCellThereIs() {
+    void reachesTheMaximumCell() {
         var tree = new CellTree(64);
         tree.take(CellTree.MAX_CELL);
         assertThat(tree.nextTaken(0)).isEqualTo(CellTree.MAX_CELL);

@@ -18,7 +18,7 @@ final class History {
 
     private final byte[] initial;
     private final List<Call> calls;
-    private final Set<String> hopeless = new HashSet<>();
+    private final Set<String> deadEnds = new HashSet<>();
 
     /**
      * Creates a history.
@@ -39,7 +39,7 @@ final class History {
             return true;
         }
         String position = new String(state, StandardCharsets.ISO_8859_1) + rest;
-        if (hopeless.contains(position)) {
+        if (deadEnds.contains(position)) {
             return false;
         }
         long firstEnd = rest.stream().mapToLong(Call::end).min().orElseThrow();
@@ -55,7 +55,7 @@ final class History {
                 }
             }
         }
-        hopeless.add(position);
+        deadEnds.add(position);
         return false;
     }
 }

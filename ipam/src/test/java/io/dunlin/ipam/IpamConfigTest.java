@@ -51,7 +51,7 @@ class IpamConfigTest {
     }
 
     @Test
-    void poolsMayNotOverlapNorComeTwice() {
+    void poolsMustNotOverlapOrRepeat() {
         assertThat(refusal(IpamConfig.of().pool("10.0.0.0/8", 24).pool("10.20.0.0/16", 26)))
                 .isEqualTo("10.20.0.0/16 overlaps the pool 10.0.0.0/8");
         assertThat(refusal(IpamConfig.of().pool("fd00::/8", 64).pool("fd00::/8", 64)))
@@ -61,7 +61,7 @@ class IpamConfigTest {
     }
 
     @Test
-    void aPoolIsNoNetworkOfTheHost() {
+    void poolMustNotBeCoveredByExclusions() {
         IpamConfig config = IpamConfig.of().pool("192.168.1.0/24", 26);
         assertThat(refusal(config.exclude(Subnet.parse("192.168.1.0/24"))))
                 .isEqualTo("192.168.1.0/24 overlaps and lies entirely within the excluded network 192.168.1.0/24");
@@ -97,7 +97,7 @@ class IpamConfigTest {
     }
 
     @Test
-    void aPlanThatLeavesNothingIsRefused() {
+    void planWithoutUsableAddressesIsRejected() {
         Subnet subnet = Subnet.parse("10.0.0.0/29");
         AddressPlan plan = AddressPlan.of(subnet);
         assertThat(messages(

@@ -70,7 +70,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void aSlash16CutInto24GivesItsTwoHundredAndFiftySixNetworks() {
+    void slash16YieldsTwoHundredFiftySixSlash24Subnets() {
         IpamState state = open(IpamConfig.of().pool("10.10.0.0/16", 24));
         for (int i = 0; i < 256; i++) {
             assertThat(next(state)).hasToString("10.10." + i + ".0/24");
@@ -107,7 +107,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void aDualStackPairIsGrantedWholeOrNotAtAll() {
+    void dualStackPairIsAllocatedAtomically() {
         IpamState state = open(IpamConfig.of().pool("10.0.0.0/23", 24).pool("fd00::/64", 64));
         var pair = new SubnetPair(NET, Subnet.parse("fd00::/64"));
         assertThat(granted(state.apply(new RequestSubnetPair(A, 0)))).isEqualTo(pair);
@@ -128,7 +128,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void aRequesterGetsTheSameAgain() {
+    void repeatedRequestReturnsTheSameValue() {
         IpamState state = open(IpamConfig.defaults());
         Subnet subnet = granted(state.apply(new RequestSubnet(A, Family.IPV4, 0)));
         assertThat(granted(state.apply(new RequestSubnet(A, Family.IPV4, 5)))).isEqualTo(subnet);
@@ -145,7 +145,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void networkBroadcastAndGatewayAreKeptFree() {
+    void networkBroadcastAndGatewayAreReserved() {
         IpamState state = open(IpamConfig.defaults());
         next(state);
         assertThat(state.plan(NET).orElseThrow().gatewayAddress()).contains(Address.parse("10.0.0.1"));
@@ -181,7 +181,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void theGatewayIsWhereItIsAskedForAndAddressesComeFromTheRange() {
+    void honorsTheConfiguredGatewayAndRange() {
         IpamState state = open(IpamConfig.defaults());
         AddressPlan plan =
                 AddressPlan.of(NET).gateway(Address.parse("10.0.0.254")).range(Subnet.parse("10.0.0.64/30"));
@@ -198,7 +198,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void aReleasedAddressRestsAndThenNextFitComesToItLast() {
+    void releasedAddressIsQuarantinedAndReusedLast() {
         IpamState state = open(IpamConfig.defaults().quarantine(Duration.ofSeconds(60)));
         granted(state.apply(new ClaimSubnet(ANY, AddressPlan.of(Subnet.parse("10.0.0.0/29")), 0)));
         Subnet small = Subnet.parse("10.0.0.0/29");
@@ -215,7 +215,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void aSubnetTakenByNameIsOutOfCirculation() {
+    void claimedSubnetIsNotAllocatedAgain() {
         IpamState state = open(IpamConfig.of().pool("10.0.0.0/16", 24));
         granted(state.apply(new ClaimSubnet(A, AddressPlan.of(Subnet.parse("10.0.1.0/24")), 0)));
         granted(state.apply(new ClaimSubnet(ANY, AddressPlan.of(Subnet.parse("10.0.2.64/26")), 0)));
@@ -238,7 +238,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void excludedNetworksAreNeverGranted() {
+    void excludedNetworksAreNeverAllocated() {
         IpamState state = open(IpamConfig.of()
                 .pool("10.0.0.0/16", 24)
                 .exclude(Subnet.parse("10.0.0.128/25"), Subnet.parse("10.0.1.0/24"), Subnet.parse("10.0.0.0/31")));
@@ -268,7 +268,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void vnisBeginAt4096AndPortsAreOfTheirProtocol() {
+    void vnisStartAt4096AndPortsArePerProtocol() {
         IpamState state = open(IpamConfig.defaults());
         assertThat(granted(state.apply(new RequestNumber(ANY, NumberSpace.VNI, 0))))
                 .isEqualTo(4096);
@@ -305,7 +305,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void refusesASubnetThatCannotBeAndAddressesOfOneThatIsNotThere() {
+    void rejectsInvalidSubnetsAndAddressesOfUnallocatedOnes() {
         IpamState state = open(IpamConfig.defaults());
         assertThat(refused(state.apply(new ClaimSubnet(A, AddressPlan.of(Subnet.parse("224.0.0.0/24")), 0)))
                         .message())
@@ -354,7 +354,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void figuresOfAMomentLeaveOutQuarantinesThatAreOver() {
+    void usageAtATimeExcludesExpiredQuarantines() {
         IpamState state = open(IpamConfig.of().pool("10.0.0.0/16", 24).quarantine(Duration.ofSeconds(1)));
         Subnet first = granted(state.apply(new RequestSubnet(A, Family.IPV4, 0)));
         Subnet second = granted(state.apply(new RequestSubnet(B, Family.IPV4, 0)));
@@ -369,7 +369,7 @@ class IpamExamplesTest {
     }
 
     @Test
-    void figuresAddUp() {
+    void usageCountsAddUp() {
         IpamState state = open(IpamConfig.of().pool("10.0.0.0/16", 24));
         Subnet first = granted(state.apply(new RequestSubnet(A, Family.IPV4, 0)));
         granted(state.apply(new RequestSubnet(B, Family.IPV4, 0)));

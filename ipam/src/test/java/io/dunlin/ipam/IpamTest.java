@@ -39,10 +39,10 @@ class IpamTest {
     }
 
     /** One operation, both as a command and as the equivalent call on the allocator. */
-    private record Question(Command<?> command, Callable<Result<?>> call) {}
+    private record Operation(Command<?> command, Callable<Result<?>> call) {}
 
     @Test
-    void whateverThreadsGetOneThreadCouldHaveGotInSomeOrder() throws Exception {
+    void concurrentCallsAreLinearizable() throws Exception {
         for (long seed = 0; seed < 400; seed++) {
             Ipam ipam = Ipam.open(SMALL, NOON, UsageListener.NONE).orElseThrow();
             byte[] initial = ipam.toBytes();
@@ -63,7 +63,7 @@ class IpamTest {
             threads.add(POOL.submit(() -> {
                 start.await();
                 for (int n = 0; n < CALLS; n++) {
-                    Question question = question(ipam, own);
+                    Operation question = question(ipam, own);
                     long begin = order.getAndIncrement();
                     Result<?> result = question.call().call();
                     calls.add(new Call(begin, order.getAndIncrement(), question.command(), result));
@@ -81,35 +81,35 @@ class IpamTest {
         }
     }
 
-    private static Question question(Ipam ipam, SplittableRandom random) {
+    private static Operation question(Ipam ipam, SplittableRandom random) {
         var requester = new Requester(List.of("", "a", "b", "c").get(random.nextInt(4)));
         Subnet subnet = new AddressPool(Subnet.parse("10.0.0.0/28"), 30).subnet(random.nextInt(4));
         Address address = subnet.address(2);
         return switch (random.nextInt(6)) {
             case 0 ->
-                new Question(
+                new Operation(
                         new Command.ClaimSubnet(requester, AddressPlan.of(subnet), NOW),
                         () -> ipam.claimSubnet(requester, AddressPlan.of(subnet)));
             case 1 ->
-                new Question(
+                new Operation(
                         new Command.ReleaseSubnet(requester, subnet, NOW), () -> ipam.releaseSubnet(requester, subnet));
             case 2 ->
-                new Question(
+                new Operation(
                         new Command.RequestAddress(requester, subnet, NOW),
                         () -> ipam.requestAddress(requester, subnet));
             case 3 ->
-                new Question(
+                new Operation(
                         new Command.ReleaseAddress(requester, subnet, address, NOW),
                         () -> ipam.releaseAddress(requester, subnet, address));
             default ->
-                new Question(
+                new Operation(
                         new Command.RequestSubnet(requester, Family.IPV4, NOW),
                         () -> ipam.requestSubnet(requester, Family.IPV4));
         };
     }
 
     @Test
-    void theSearchTellsWhatNoOrderExplains() throws MalformedStateException {
+    void checkerDetectsANonLinearizableHistory() throws MalformedStateException {
         byte[] initial = IpamState.of(SMALL, UsageListener.NONE).orElseThrow().toBytes();
         var a = new Command.RequestSubnet(new Requester("a"), Family.IPV4, NOW);
         var b = new Command.RequestSubnet(new Requester("b"), Family.IPV4, NOW);
@@ -151,7 +151,7 @@ class IpamTest {
     }
 
     @Test
-    void aListenerMayAskInTurn() {
+    void listenerMayCallBackIntoTheAllocator() {
         var heard = new ArrayList<String>();
         var ipam = new Ipam[1];
         ipam[0] = Ipam.open(SMALL, NOON, (percent, usage) -> {
@@ -166,7 +166,7 @@ class IpamTest {
     }
 
     @Test
-    void asksForAllThereIsAndGoesOnAfterBeingStored() throws MalformedStateException {
+    void supportsEveryOperationAndResumesAfterRestore() throws MalformedStateException {
         IpamConfig config = IpamConfig.defaults().pool("fd00::/8", 64).quarantine(Duration.ofSeconds(1));
         Ipam ipam = Ipam.open(config, NOON, UsageListener.NONE).orElseThrow();
         var a = new Requester("a");
@@ -190,7 +190,7 @@ class IpamTest {
     }
 
     @Test
-    void refusesToOpenWhatCannotBe() {
+    void rejectsAnInvalidConfiguration() {
         assertThat(Ipam.open(IpamConfig.of(), NOON, UsageListener.NONE)).isInstanceOf(Refused.class);
     }
 }

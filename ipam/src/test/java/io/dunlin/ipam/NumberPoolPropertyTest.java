@@ -18,7 +18,7 @@ class NumberPoolPropertyTest {
     private static final int STEPS = 2_500;
     private static final int BITS = 14;
 
-    private record Numbers() implements ValuePool.Meaning<Long> {
+    private record Numbers() implements ValuePool.Mapping<Long> {
         @Override
         public Long valueOf(long number) {
             return number;
@@ -36,7 +36,7 @@ class NumberPoolPropertyTest {
     }
 
     @Property
-    void answersAsSetsAndLoopsDo(@ForAll long seed) {
+    void agreesWithTheSlowModel(@ForAll long seed) {
         var random = new SplittableRandom(seed);
         Policy policy = random.nextBoolean() ? Policy.NEXT_FIT : Policy.LOWEST_FIRST;
         long quarantine = random.nextInt(3) * 20L;
@@ -115,7 +115,7 @@ class NumberPoolPropertyTest {
     }
 
     @Test
-    void grantsAllThereIsOnceAndNothingTwice() {
+    void allocatesEveryNumberExactlyOnce() {
         NumberPool pool = newPool(List.of(new Range(5, 5000)), Policy.NEXT_FIT, 0);
         var seen = new HashSet<Long>();
         for (int i = 0; i < 4996; i++) {
@@ -148,7 +148,7 @@ class NumberPoolPropertyTest {
     }
 
     @Test
-    void lowestFirstComesBackToItAtOnce() {
+    void lowestFirstReusesAReleasedNumberImmediately() {
         NumberPool pool = newPool(List.of(new Range(1, 4)), Policy.LOWEST_FIRST, 0);
         pool.request(Requester.ANONYMOUS, 0);
         pool.request(Requester.ANONYMOUS, 0);
@@ -157,7 +157,7 @@ class NumberPoolPropertyTest {
     }
 
     @Test
-    void aReleasedNumberWaitsForItsTimeAndGoesToNobodyElseBefore() {
+    void quarantinedNumberIsWithheldFromOtherRequesters() {
         NumberPool pool = newPool(List.of(new Range(1, 1)), Policy.NEXT_FIT, 100);
         var a = new Requester("a");
         var b = new Requester("b");
@@ -171,7 +171,7 @@ class NumberPoolPropertyTest {
     }
 
     @Test
-    void whoReleasedItMayHaveItBackInQuarantine() {
+    void lastHolderMayReclaimAQuarantinedNumber() {
         NumberPool pool = newPool(List.of(new Range(1, 9)), Policy.NEXT_FIT, 100);
         var a = new Requester("a");
         pool.request(a, 0);

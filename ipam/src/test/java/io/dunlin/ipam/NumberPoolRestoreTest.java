@@ -3,7 +3,7 @@ package io.dunlin.ipam;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.ipam.Quarantine.Rest;
+import io.dunlin.ipam.Quarantine.Entry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +31,7 @@ class NumberPoolRestoreTest {
     }
 
     @Test
-    void whatIsReadIsGrantedAndCounted() {
+    void restoredNumbersAreAllocatedAndCounted() {
         NumberPool pool = read();
         assertThat(pool.granted()).isEqualTo(19);
         assertThat(pool.segments().getFirst().used()).isEqualTo(19);
@@ -40,7 +40,7 @@ class NumberPoolRestoreTest {
     }
 
     @Test
-    void numbersAreTakenThatAreNotInThePool() {
+    void rejectsTakenNumbersOutsideThePool() {
         NumberPool pool = new NumberPool(7, List.of(new Segment(5, 100)), new CellTree(7), Policy.NEXT_FIT, 50);
         long[] cursors = {5};
         assertThatThrownBy(() -> pool.restore(taken(4, 9), cursors, 5, 100)).hasMessageContaining("outside the pool");
@@ -50,7 +50,7 @@ class NumberPoolRestoreTest {
     }
 
     @Test
-    void aNumberIsFreeThatIsToBeKeptFree() {
+    void rejectsAFreeReservedNumber() {
         CellTree reserved = taken(1, 1);
         reserved.take(9, 12);
         NumberPool pool = pool(reserved, 50);
@@ -60,33 +60,33 @@ class NumberPoolRestoreTest {
     }
 
     @Test
-    void aQuarantineIsOfWhatWasGrantedAndInOrder() {
+    void quarantineEntriesMustBeAllocatedAndOrdered() {
         NumberPool pool = read();
-        assertThatThrownBy(() -> pool.restore(new Rest(3, 2, 1_010, NOBODY))).hasMessageContaining("invalid range");
-        assertThatThrownBy(() -> pool.restore(new Rest(2, 3, 1_010, A))).hasMessageContaining("invalid range");
-        assertThatThrownBy(() -> pool.restore(new Rest(21, 21, 1_010, A))).hasMessageContaining("not allocated");
-        assertThatThrownBy(() -> pool.restore(new Rest(1, 2, 1_010, NOBODY))).hasMessageContaining("not allocated");
-        assertThatThrownBy(() -> pool.restore(new Rest(2, 2, 1_000, A))).hasMessageContaining("out of order");
-        pool.restore(new Rest(2, 2, 1_010, A));
-        assertThatThrownBy(() -> pool.restore(new Rest(2, 2, 1_010, NOBODY))).hasMessageContaining("not allocated");
-        assertThatThrownBy(() -> pool.restore(new Rest(3, 3, 1_009, NOBODY))).hasMessageContaining("out of order");
-        assertThatThrownBy(() -> pool.restore(new Rest(3, 3, 1_010, A))).hasMessageContaining("out of order");
-        pool.restore(new Rest(3, 4, 1_010, NOBODY));
-        pool.restore(new Rest(5, 5, 1_010, NOBODY)); // released separately, so not merged
-        pool.restore(new Rest(7, 7, 1_010, NOBODY));
+        assertThatThrownBy(() -> pool.restore(new Entry(3, 2, 1_010, NOBODY))).hasMessageContaining("invalid range");
+        assertThatThrownBy(() -> pool.restore(new Entry(2, 3, 1_010, A))).hasMessageContaining("invalid range");
+        assertThatThrownBy(() -> pool.restore(new Entry(21, 21, 1_010, A))).hasMessageContaining("not allocated");
+        assertThatThrownBy(() -> pool.restore(new Entry(1, 2, 1_010, NOBODY))).hasMessageContaining("not allocated");
+        assertThatThrownBy(() -> pool.restore(new Entry(2, 2, 1_000, A))).hasMessageContaining("out of order");
+        pool.restore(new Entry(2, 2, 1_010, A));
+        assertThatThrownBy(() -> pool.restore(new Entry(2, 2, 1_010, NOBODY))).hasMessageContaining("not allocated");
+        assertThatThrownBy(() -> pool.restore(new Entry(3, 3, 1_009, NOBODY))).hasMessageContaining("out of order");
+        assertThatThrownBy(() -> pool.restore(new Entry(3, 3, 1_010, A))).hasMessageContaining("out of order");
+        pool.restore(new Entry(3, 4, 1_010, NOBODY));
+        pool.restore(new Entry(5, 5, 1_010, NOBODY)); // released separately, so not merged
+        pool.restore(new Entry(7, 7, 1_010, NOBODY));
     }
 
     @Test
-    void thereIsNoQuarantineWhereThereIsNone() {
+    void rejectsEntriesWhenQuarantineIsDisabled() {
         var pool = pool(new CellTree(7), 0);
         pool.restore(taken(1, 20), new long[] {1}, 1, 100);
-        assertThatThrownBy(() -> pool.restore(new Rest(2, 2, 1_010, A))).hasMessageContaining("out of order");
+        assertThatThrownBy(() -> pool.restore(new Entry(2, 2, 1_010, A))).hasMessageContaining("out of order");
     }
 
     @Test
-    void aRequesterHoldsOneNumberThatIsGrantedToNobodyElse() {
+    void requesterMustHoldExactlyOneNumberExclusively() {
         NumberPool pool = read();
-        pool.restore(new Rest(2, 2, 1_010, NOBODY));
+        pool.restore(new Entry(2, 2, 1_010, NOBODY));
         assertThatThrownBy(() -> pool.restore(2, A)).hasMessageContaining("not allocated");
         assertThatThrownBy(() -> pool.restore(1, A)).hasMessageContaining("not allocated");
         assertThatThrownBy(() -> pool.restore(21, A)).hasMessageContaining("not allocated");
@@ -94,14 +94,14 @@ class NumberPoolRestoreTest {
         pool.restore(3, A);
         assertThatThrownBy(() -> pool.restore(3, new Requester("b"))).hasMessageContaining("not allocated");
         assertThatThrownBy(() -> pool.restore(4, A)).hasMessageContaining("holds more than one");
-        assertThat(pool.isGrantedToNobody(4, 20)).isTrue();
-        assertThat(pool.isGrantedToNobody(3, 20)).isFalse();
-        assertThat(pool.isGrantedToNobody(4, 21)).isFalse();
+        assertThat(pool.isGrantedAnonymously(4, 20)).isTrue();
+        assertThat(pool.isGrantedAnonymously(3, 20)).isFalse();
+        assertThat(pool.isGrantedAnonymously(4, 21)).isFalse();
     }
 
     /** The merging of quarantine entries must not depend on entries that were reclaimed in between. */
     @Test
-    void neighboursThatWaitTogetherDoSoAfterOneBetweenThemWasTakenBack() {
+    void adjacentEntriesMergeAfterAnInterveningOneIsReclaimed() {
         var pool = pool(new CellTree(7), 50);
         pool.request(NOBODY, 0);
         pool.request(NOBODY, 0);
@@ -110,7 +110,7 @@ class NumberPoolRestoreTest {
         pool.release(3, A, 10);
         assertThat(pool.claim(3, A, 10)).isEqualTo(new NumberPool.Outcome(NumberPool.Kind.GRANTED, 3));
         pool.release(2, NOBODY, 10);
-        assertThat(pool.quarantine().rests()).hasSize(1);
-        assertThat(pool.quarantine().rests().getFirst().last).isEqualTo(2);
+        assertThat(pool.quarantine().entries()).hasSize(1);
+        assertThat(pool.quarantine().entries().getFirst().last).isEqualTo(2);
     }
 }

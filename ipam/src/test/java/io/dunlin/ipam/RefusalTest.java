@@ -20,7 +20,7 @@ class RefusalTest {
     private static final Requester WEB = new Requester("web");
 
     @Test
-    void namesWhatWasAskedForAndWhatStandsAgainstIt() {
+    void namesTheRequestAndTheObstacle() {
         Map<Refusal, String> messages = Map.ofEntries(
                 Map.entry(
                         new Exhausted("10.0.0.0/24", 253, 253),
@@ -47,7 +47,7 @@ class RefusalTest {
     }
 
     @Test
-    void quotesTheBeginningOfWhatIsLongOnOneLine() {
+    void quotesLongInputTruncatedAndOnOneLine() {
         assertThat(Invalid.quote("x".repeat(64))).isEqualTo('"' + "x".repeat(64) + '"');
         assertThat(Invalid.quote("x".repeat(65))).isEqualTo('"' + "x".repeat(64) + "…\"");
         assertThat(Invalid.quote("a\nb\0c")).isEqualTo("\"a?b?c\"");

@@ -75,7 +75,7 @@ class RequesterIndexPropertyTest {
     }
 
     /** Returns a two-word name whose second word cancels the first in the hash, so that all such names collide. */
-    static byte[] nameOfOneHash(long first) {
+    static byte[] collidingName(long first) {
         long second = RequesterIndex.mix(2 * Long.BYTES, first) ^ 0x0123_4567_89ab_cdefL;
         return ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(first)
@@ -85,14 +85,14 @@ class RequesterIndexPropertyTest {
 
     /** Mixes ordinary names with far more colliding names than a bucket holds. */
     @Property(tries = 20)
-    void equalsAHashMapWhenNamesHaveOneHash(@ForAll long seed) throws IOException {
+    void equalsAHashMapWithCollidingNames(@ForAll long seed) throws IOException {
         var random = new SplittableRandom(seed);
         var index = new RequesterIndex(64);
         var model = new TreeMap<byte[], Long>(Arrays::compare);
         int names = 1 << random.nextInt(1, 10);
         for (int step = 0; step < 3000; step++) {
             int n = random.nextInt(names);
-            byte[] name = n % 5 == 0 ? name(n).getBytes(UTF_8) : nameOfOneHash(n);
+            byte[] name = n % 5 == 0 ? name(n).getBytes(UTF_8) : collidingName(n);
             Long held = model.remove(name);
             assertEquals(held == null ? CellTree.NONE : held, index.find(name));
             if (held == null) {
@@ -111,17 +111,17 @@ class RequesterIndexPropertyTest {
     /** This takes less than a second. A linear scan of the colliding names would take minutes. */
     @Test
     @Timeout(30)
-    void aHundredThousandNamesOfOneHashAreFoundAtOnce() {
+    void hundredThousandCollidingNamesAreFoundQuickly() {
         var index = new RequesterIndex(24);
         for (int n = 0; n < 100_000; n++) {
-            index.put(nameOfOneHash(n), n);
+            index.put(collidingName(n), n);
         }
         for (int n = 0; n < 100_000; n++) {
-            assertEquals(n, index.find(nameOfOneHash(n)));
-            assertEquals(CellTree.NONE, index.find(nameOfOneHash(-1 - n)));
+            assertEquals(n, index.find(collidingName(n)));
+            assertEquals(CellTree.NONE, index.find(collidingName(-1 - n)));
         }
         for (int n = 0; n < 100_000; n++) {
-            index.remove(nameOfOneHash(n));
+            index.remove(collidingName(n));
         }
         assertThat(index.size()).isZero();
     }

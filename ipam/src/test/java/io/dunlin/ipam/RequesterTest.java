@@ -10,13 +10,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RequesterTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "web.1", "\uD83D\uDC26", "a\uD83D\uDC26b", "\u00fc\u20ac"})
-    void isItsNameAndItsBytesAreItsAlone(String name) {
+    void nameRoundTripsThroughUtf8(String name) {
         assertThat(Requester.ofUtf8(new Requester(name).utf8())).isEqualTo(new Requester(name));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\uD83D", "\uDC26", "a\uD83Db", "\uDC26\uD83D", "\uD83D\uD83D\uDC26"})
-    void halfAPairIsNoName(String name) {
+    void rejectsUnpairedSurrogates(String name) {
         assertThatThrownBy(() -> new Requester(name))
                 .hasMessageStartingWith("requester name contains an unpaired surrogate: ");
     }
@@ -32,7 +32,7 @@ class RequesterTest {
     }
 
     @Test
-    void bytesThatAreNoTextAreNoName() {
+    void rejectsInvalidUtf8() {
         assertThatThrownBy(() -> Requester.ofUtf8(new byte[] {(byte) 0xff}))
                 .hasMessage("requester name is not valid UTF-8");
     }

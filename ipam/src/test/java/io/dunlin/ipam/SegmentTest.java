@@ -36,13 +36,13 @@ class SegmentTest {
     @Test
     void anEmptySegmentDoesNotWarn() {
         var segment = new Segment(7, 7);
-        segment.keepFree(1);
+        segment.setReserved(1);
         assertThat(segment.hasFree()).isFalse();
         assertThat(segment.warning()).isZero();
     }
 
     @Test
-    void holdsOneNumberAtLeastAndTheHighestThereIs() {
+    void mustBeNonEmptyAndWithinTheMaximum() {
         assertThat(new Segment(0, CellTree.MAX_CELL).size()).isEqualTo(-1L);
         assertThatThrownBy(() -> new Segment(0, -1)).hasMessage("invalid segment from 0 to 18446744073709551615");
         assertThatThrownBy(() -> new Segment(2, 1)).hasMessage("invalid segment from 2 to 1");

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class SlowNumberPool {
     record Range(long first, long last) {}
 
-    private record Resting(long untilMillis) {}
+    private record Quarantined(long untilMillis) {}
 
     private final List<Range> segments;
     private final Policy policy;
@@ -23,7 +23,7 @@ final class SlowNumberPool {
     private final List<Long> numbers = new ArrayList<>();
     private final Set<Long> reserved = new TreeSet<>();
     private final Map<Long, Requester> granted = new TreeMap<>();
-    private final Map<Long, Resting> resting = new TreeMap<>();
+    private final Map<Long, Quarantined> resting = new TreeMap<>();
     private final Map<Requester, Long> lastReleased = new HashMap<>();
     private int next;
     private long now = Long.MIN_VALUE;
@@ -126,7 +126,7 @@ final class SlowNumberPool {
         }
         granted.remove(number);
         if (quarantineMillis > 0) {
-            resting.put(number, new Resting(now + quarantineMillis));
+            resting.put(number, new Quarantined(now + quarantineMillis));
             if (!requester.isAnonymous()) {
                 lastReleased.put(requester, number);
             }

@@ -22,12 +22,12 @@ class StateFormatTest {
     }
 
     @Test
-    void writesTheSampleAsItAlwaysDid() throws IOException {
+    void sampleMatchesTheGoldenFile() throws IOException {
         assertThat(SampleLog.applied().toBytes()).isEqualTo(golden("state-1.bin"));
     }
 
     @Test
-    void goesOnFromTheGoldenFileAsFromTheLog() throws IOException, MalformedStateException {
+    void goldenFileBehavesLikeTheReplayedLog() throws IOException, MalformedStateException {
         IpamState read = IpamState.read(golden("state-1.bin"), UsageListener.NONE);
         IpamState applied = SampleLog.applied();
         assertThat(read.config()).isEqualTo(applied.config());
@@ -55,7 +55,7 @@ class StateFormatTest {
     }
 
     @Test
-    void refusesWhatIsCutOffAnywhere() {
+    void rejectsTruncationAtEveryLength() {
         byte[] whole = SampleLog.applied().toBytes();
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
@@ -72,7 +72,7 @@ class StateFormatTest {
 
     /** Flipping any single bit must either be rejected, or yield a state that re-encodes to the same bytes. */
     @Test
-    void refusesOrReadsExactlyWhatHasOneOtherBit() {
+    void singleBitFlipIsRejectedOrRoundTrips() {
         byte[] whole = SampleLog.applied().toBytes();
         int read = 0;
         for (int bit = 0; bit < (whole.length - 4) * 8; bit++) {
@@ -91,7 +91,7 @@ class StateFormatTest {
     }
 
     @Test
-    void aSubnetFullOfHolesIsReadAsItWas() throws MalformedStateException {
+    void fragmentedSubnetRoundTrips() throws MalformedStateException {
         Subnet net = Subnet.parse("10.0.0.0/19");
         IpamState state = IpamState.of(IpamConfig.of().pool("10.0.0.0/19", 19), UsageListener.NONE)
                 .orElseThrow();
@@ -117,7 +117,7 @@ class StateFormatTest {
     }
 
     @Test
-    void saysWhatIsWrong() throws IOException {
+    void errorsStateTheCause() throws IOException {
         assertThatThrownBy(() -> IpamState.read(new byte[100], UsageListener.NONE))
                 .hasMessage("not an IPAM state: the magic number is missing");
         byte[] later = golden("state-1.bin");

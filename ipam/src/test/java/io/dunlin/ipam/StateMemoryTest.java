@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that even a state crafted to maximize heap usage takes at most a fixed multiple of its serialized size. */
 class StateMemoryTest {
-    private static final int MOST_PER_BYTE = 10;
+    private static final int MAX_HEAP_PER_BYTE = 10;
     private static final int COUNT = 16_384;
     private static final Requester NOBODY = Requester.ANONYMOUS;
 
@@ -92,7 +92,7 @@ class StateMemoryTest {
         long before = IpamScaleTest.used();
         IpamState read = IpamState.read(bytes, UsageListener.NONE);
         long taken = IpamScaleTest.used() - before;
-        assertThat(taken).as("%d bytes", bytes.length).isLessThan((long) MOST_PER_BYTE * bytes.length);
+        assertThat(taken).as("%d bytes", bytes.length).isLessThan((long) MAX_HEAP_PER_BYTE * bytes.length);
         assertThat(read.toBytes()).isEqualTo(bytes);
     }
 
@@ -106,7 +106,7 @@ class StateMemoryTest {
     /** This takes about a second. Counting each exclusion separately would take minutes. */
     @Test
     @Timeout(60)
-    void asManyExclusionsAsThereMayBeAreOpenedInTimeThatGrowsWithTheirNumber() {
+    void maximumNumberOfExclusionsLoadsQuickly() {
         List<Subnet> exclusions = scattered(IpamConfig.MAX_EXCLUSIONS).toList();
         var config = new IpamConfig(
                 IpamConfig.of().pool("fd00::/8", 64).pools(), exclusions, Policy.NEXT_FIT, Duration.ZERO);

@@ -25,7 +25,7 @@ class SubnetPoolsTest {
     }
 
     @Test
-    void aSubnetInUseThatIsNoPoolsOwnIsNotReleased() {
+    void nonPoolSubnetInUseIsNotReleased() {
         IpamState state = IpamState.of(CONFIG, UsageListener.NONE).orElseThrow();
         state.apply(new ClaimSubnet(A, AddressPlan.of(OTHER), 0)).orElseThrow();
         state.apply(new RequestAddress(B, OTHER, 0)).orElseThrow();
@@ -34,7 +34,7 @@ class SubnetPoolsTest {
     }
 
     @Test
-    void whatOverlapsAGrantedSubnetIsNotGrantedItself() {
+    void overlappingAnAllocatedSubnetDoesNotCountAsAllocated() {
         SubnetPools pools = pools(CONFIG);
         pools.claim(OTHER, A, 0).orElseThrow();
         assertThat(pools.isGranted(OTHER)).isTrue();
@@ -47,7 +47,7 @@ class SubnetPoolsTest {
     }
 
     @Test
-    void exclusionsThatLieInOneAnotherAndThoseOfTheOtherFamilyChangeNothing() {
+    void nestedAndOtherFamilyExclusionsHaveNoEffect() {
         SubnetPools pools = pools(CONFIG.exclude(
                 Subnet.parse("10.0.0.0/24"),
                 Subnet.parse("10.0.0.0/22"),
@@ -65,7 +65,7 @@ class SubnetPoolsTest {
     /** This takes about a second. If requesters were not comparable, every map lookup would scan all of them. */
     @Test
     @Timeout(30)
-    void requestersWhoseNamesHaveOneHashAreToldApartAtOnce() {
+    void requestersWithCollidingHashesAreFoundQuickly() {
         IpamState state = IpamState.of(CONFIG, UsageListener.NONE).orElseThrow();
         for (int n = 0; n < 1 << 16; n++) {
             var subnet = new Subnet(Address.ofIpv4(0xac10_0000 + n), 32);
@@ -95,7 +95,7 @@ class SubnetPoolsTest {
     }
 
     @Test
-    void whatWasStoredIsTakenOnlyIfItCouldHaveBeenGranted() {
+    void restoresOnlySubnetsThatCouldHaveBeenAllocated() {
         SubnetPools pools = pools(CONFIG.exclude(Subnet.parse("192.168.0.0/16")));
         pools.request(A, 0).orElseThrow();
         pools.pool().numbers().takeRange(4, 5);

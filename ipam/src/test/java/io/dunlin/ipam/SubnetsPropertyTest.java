@@ -19,7 +19,7 @@ class SubnetsPropertyTest {
     private static final int STEPS = 600;
 
     @Property
-    void answersAsListsAndLoopsDo(@ForAll long seed) throws MalformedStateException {
+    void agreesWithTheSlowModel(@ForAll long seed) throws MalformedStateException {
         var random = new SplittableRandom(seed);
         IpamConfig config = config(random);
         Result<IpamState> opened = IpamState.of(config, UsageListener.NONE);
@@ -76,8 +76,8 @@ class SubnetsPropertyTest {
      * requester releases another subnet.
      */
     @Example
-    void readsNeighboursInQuarantineThatStayedApart() throws MalformedStateException {
-        answersAsListsAndLoopsDo(-24120);
+    void restoresAdjacentUnmergedQuarantineEntries() throws MalformedStateException {
+        agreesWithTheSlowModel(-24120);
     }
 
     private static void assertSame(Result<Subnet> actual, Result<Subnet> expected, Command<Subnet> command) {

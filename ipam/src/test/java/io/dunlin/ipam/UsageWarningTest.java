@@ -39,7 +39,7 @@ class UsageWarningTest {
     }
 
     @Test
-    void poolsOfSubnetsWarnAgainAfterWhatWasTakenIsReleased() {
+    void subnetPoolsWarnAgainAfterARelease() {
         done(new RequestSubnet(ANY, Family.IPV4, 0));
         assertThat(warnings).containsExactly(SUBNETS_FULL);
         done(new ReleaseSubnet(ANY, ONE, 0));
@@ -51,7 +51,7 @@ class UsageWarningTest {
     }
 
     @Test
-    void subnetsWarnAgainAfterWhatWasTakenIsReleased() {
+    void addressPoolsWarnAgainAfterARelease() {
         done(new ClaimSubnet(ANY, AddressPlan.of(PAIR), 0));
         done(new RequestAddress(ANY, PAIR, 0));
         assertThat(warnings).containsExactly(ADDRESSES_FULL);

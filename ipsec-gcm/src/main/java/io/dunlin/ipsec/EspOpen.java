@@ -23,7 +23,7 @@ public final class EspOpen implements AutoCloseable {
      */
     public static final int OTHER_PROTOCOL = -4;
 
-    private static final int LEAST = EspHeader.LENGTH + EspTrailer.ALIGNMENT + Aead.TAG_LENGTH;
+    private static final int MIN_LENGTH = EspHeader.LENGTH + EspTrailer.ALIGNMENT + Aead.TAG_LENGTH;
 
     private final InboundSa sa;
     private final GcmNonce nonce;
@@ -44,7 +44,7 @@ public final class EspOpen implements AutoCloseable {
      * @return the payload length, or one of this class's negative error constants
      */
     public int open(Memory memory, int at, int length, int nextHeader) {
-        if (length < LEAST || length % EspTrailer.ALIGNMENT != 0) {
+        if (length < MIN_LENGTH || length % EspTrailer.ALIGNMENT != 0) {
             return MALFORMED;
         }
         long iv = EspHeader.iv(memory, at);

@@ -28,7 +28,7 @@ public final class InboundSa {
      * All ones if the IV is the full sequence number, otherwise zero. Using a mask lets the same compiled code serve
      * both cases.
      */
-    private final long ofIv;
+    private final long ivMask;
 
     /**
      * A possibly stale copy of the window's highest sequence number. {@link #accept} detects any replay that this
@@ -63,7 +63,7 @@ public final class InboundSa {
         this.key = key;
         this.isExtended = isExtended;
         this.isIvSequence = isIvSequence;
-        this.ofIv = isExtended && isIvSequence ? -1 : 0;
+        this.ivMask = isExtended && isIvSequence ? -1 : 0;
         this.window = new ReplayWindow(first, window);
         this.highest = this.window.highest();
     }
@@ -88,7 +88,7 @@ public final class InboundSa {
     long expect(int low, long iv) {
         long known = (long) HIGHEST.getOpaque(this);
         long guessed = known & -1L << Integer.SIZE | Integer.toUnsignedLong(low);
-        long sequence = iv & ofIv | guessed & ~ofIv;
+        long sequence = iv & ivMask | guessed & ~ivMask;
         if ((int) sequence == low && sequence - known > 0 && sequence - known < Integer.MAX_VALUE) {
             return sequence;
         }

@@ -64,11 +64,11 @@ public final class KeyDerivation {
      */
     public static byte[] derive(byte[] ringKey, long epoch, String purpose) {
         checkRingKey(ringKey);
-        byte[] what = purpose.getBytes(UTF_8);
-        byte[] info = ByteBuffer.allocate(SHARED_CONTEXT.length + Long.BYTES + what.length)
+        byte[] label = purpose.getBytes(UTF_8);
+        byte[] info = ByteBuffer.allocate(SHARED_CONTEXT.length + Long.BYTES + label.length)
                 .put(SHARED_CONTEXT)
                 .putLong(epoch)
-                .put(what)
+                .put(label)
                 .array();
         return expand(ringKey, info, ringKey.length);
     }

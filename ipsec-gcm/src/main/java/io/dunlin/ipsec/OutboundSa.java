@@ -51,10 +51,10 @@ public final class OutboundSa {
      */
     public OutboundSa(Spi spi, SaKey key, boolean isExtended, long first, long packets, long ivMask) {
         SequenceNumbers.checkFirst(first, isExtended);
-        long most = SequenceNumbers.last(isExtended) - (first - 1);
-        if (packets < 1 || packets > most) {
+        long maxPackets = SequenceNumbers.last(isExtended) - (first - 1);
+        if (packets < 1 || packets > maxPackets) {
             throw new IllegalArgumentException(packets + " packets for one security association"
-                    + (first == 1 ? "" : " starting at sequence number " + first) + ": expected 1 to " + most);
+                    + (first == 1 ? "" : " starting at sequence number " + first) + ": expected 1 to " + maxPackets);
         }
         this.spi = spi;
         this.key = key;

@@ -67,7 +67,7 @@ class EspCaptureTest {
 
     @ParameterizedTest
     @MethodSource("engines")
-    void opensWhatLinuxSealed(AeadEngine engine) throws IOException {
+    void decryptsPacketsFromLinux(AeadEngine engine) throws IOException {
         Map<Spi, EspOpen> openers = new HashMap<>();
         var seen = new HashMap<Spi, Integer>();
         var opened = new ArrayList<String>();

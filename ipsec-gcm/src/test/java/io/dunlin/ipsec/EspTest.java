@@ -75,7 +75,7 @@ class EspTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void opensWhatItSealedWhateverItsLength(boolean isExtended) {
+    void roundTripsPayloadsOfAnyLength(boolean isExtended) {
         EspSeal seal = seal(1, isExtended, 10_000);
         EspOpen opening = open(1, isExtended, true);
         for (int payload = 0; payload < 200; payload++) {
@@ -89,7 +89,7 @@ class EspTest {
     }
 
     @Test
-    void sealsElsewhereAsWhereItLiesAndTouchesNothingBehindTheTrailer() {
+    void encryptsOutOfPlaceAsInPlaceAndWritesNothingPastTheTrailer() {
         for (int payload = 0; payload < 200; payload++) {
             Memory inPlace = sealed(seal(1, true, 10), 7, payload);
             int sealed = EspSeal.sealedLength(payload);
@@ -113,7 +113,7 @@ class EspTest {
 
     /** Manually configured keys can be reused across runs. */
     @Test
-    void aKeyThatIsUsedAgainMeetsOtherIvsAndIsOpenedAllTheSame() {
+    void aReusedKeyGetsDifferentIvsAndStillDecrypts() {
         var ivs = new HashSet<Long>();
         for (long mask : new long[] {0x1234_5678_9abc_def0L, 0xfedc_ba98_7654_3210L}) {
             var seal = new EspSeal(new OutboundSa(SPI, key(1), true, 1, 100, mask), ENGINE);
@@ -161,7 +161,7 @@ class EspTest {
     }
 
     @Test
-    void opensEachPacketOnce() {
+    void rejectsReplays() {
         EspSeal seal = seal(1, true, 1000);
         EspOpen opening = open(1, true, true);
         var packets = new ArrayList<Memory>();
@@ -177,7 +177,7 @@ class EspTest {
 
     @ParameterizedTest
     @ValueSource(longs = {(1L << 32) - 3, (1L << 40) - 3, Long.MAX_VALUE - 8})
-    void stepsOverTheLowerHalfsEnd(long first) {
+    void handlesAWrapOfTheLow32Bits(long first) {
         EspSeal seal = seal(1, true, Long.MAX_VALUE);
         EspOpen opening = open(1, true, true);
         for (long sequence = first; sequence < first + 6; sequence++) {
@@ -188,7 +188,7 @@ class EspTest {
     }
 
     @Test
-    void guessesTheUpperHalfOfASenderWhoseIvIsSomethingElse() {
+    void infersTheHigh32BitsIfTheIvIsNotTheSequenceNumber() {
         EspSeal seal = seal(1, true, Long.MAX_VALUE);
         EspOpen opening = open(1, true, false);
         assertThat(open(opening, sealed(seal, 1L << 31, 8))).isEqualTo(8);
@@ -203,7 +203,7 @@ class EspTest {
     }
 
     @Test
-    void findsTheNumberAgainAfterAGapOfAnySize() {
+    void recoversTheSequenceNumberAfterAnyGap() {
         EspSeal seal = seal(1, true, Long.MAX_VALUE);
         EspOpen opening = open(1, true, true);
         assertThat(open(opening, sealed(seal, 1, 8))).isEqualTo(8);
@@ -213,7 +213,7 @@ class EspTest {
     }
 
     @Test
-    void stopsWhenNumbersAreUsedUpAndNeverBeginsAnew() {
+    void stopsWhenSequenceNumbersAreExhaustedAndNeverWraps() {
         var sa = new OutboundSa(SPI, key(1), true, 10);
         assertThat(sa.take(8)).isEqualTo(1);
         assertThat(sa.take(3)).as("only two are left").isZero();
@@ -227,7 +227,7 @@ class EspTest {
     }
 
     @Test
-    void beginsWithTheNumberThatIsGivenAndStillTakesEachOnce() {
+    void startsAtTheGivenSequenceNumberAndStillRejectsReplays() {
         long first = (1L << 32) - 2;
         var sa = new OutboundSa(SPI, key(1), true, first, 10, 0x0123_4567_89ab_cdefL);
         assertThat(sa.used()).isZero();
@@ -254,7 +254,7 @@ class EspTest {
     }
 
     @Test
-    void endsWhereNumbersEndWhereverItBegins() {
+    void stopsAtTheLastSequenceNumberFromAnyStart() {
         long first = 0xffff_ffffL - 4;
         var sa = new OutboundSa(SPI, key(1), false, first, 5, 0);
         assertThat(sa.take(5)).isEqualTo(first);
@@ -274,7 +274,7 @@ class EspTest {
     }
 
     @Test
-    void tellsOtherKeysOtherSpisAndOtherProtocolsApart() {
+    void rejectsOtherKeysSpisAndProtocols() {
         EspSeal seal = seal(1, true, 10);
         assertThat(open(open(2, true, true), sealed(seal, seal.take(1), 8))).isEqualTo(EspOpen.NOT_AUTHENTIC);
         assertThat(open(open(1, false, true), sealed(seal, seal.take(1), 8)))
@@ -288,7 +288,7 @@ class EspTest {
     }
 
     @Test
-    void saysNothingOfAKeyUnlessAsked() {
+    void revealsAKeyOnlyOnRequest() {
         byte[] bytes = HexFormat.of().parseHex("000102030405060708090a0b0c0d0e0fa0a1a2a3");
         var key = new SaKey(bytes);
         open.add(key);

@@ -43,7 +43,7 @@ class ExtendedSequenceTest {
         "ffffffff, 100000000, ffffffff", // in the window, before the wrap
         "fffff03f, 100000000, 1fffff03f", // too old for the window, so it belongs to the next 2^32 numbers
     })
-    void stepsOverTheLowerHalfsEnd(String low, String highest, String sequence) {
+    void handlesAWrapOfTheLow32Bits(String low, String highest, String sequence) {
         assertThat(Long.toHexString(ExtendedSequence.of(
                         Integer.parseUnsignedInt(low, 16), Long.parseUnsignedLong(highest, 16), SIZE)))
                 .isEqualTo(sequence);

@@ -36,7 +36,7 @@ class KeyDerivationTest {
     }
 
     @Test
-    void isHkdfAsBouncyCastleHasIt() {
+    void matchesBouncyCastleHkdf() {
         var hkdf = new HKDFBytesGenerator(new SHA256Digest());
         hkdf.init(new HKDFParameters(RING_KEY, null, INFO));
         var expected = new byte[20];
@@ -65,7 +65,7 @@ class KeyDerivationTest {
     }
 
     @Test
-    void givesEachDirectionPairEpochAndStartAKeyOfItsOwn() {
+    void derivesADistinctKeyPerDirectionPairEpochAndBootId() {
         byte[] otherBoot = BOOT.clone();
         otherBoot[15] ^= 1;
         byte[] otherRing = RING_KEY.clone();
@@ -86,7 +86,7 @@ class KeyDerivationTest {
     }
 
     @Test
-    void refusesWhatIsNoKeyOrNoBootId() {
+    void rejectsInvalidKeyAndBootIdLengths() {
         assertThatThrownBy(() -> KeyDerivation.derive(new byte[24], 1, "a", "b", BOOT, RECEIVER_BOOT))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("a ring key of 24 bytes: expected 16 or 32");

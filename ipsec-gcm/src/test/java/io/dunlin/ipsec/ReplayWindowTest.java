@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplayWindowTest {
     /** A reference model that stores every received number and the highest one. */
     private static final class Model {
-        private final Set<Long> came = new HashSet<>();
+        private final Set<Long> received = new HashSet<>();
         private final long first;
         private final int size;
         private long highest;
@@ -33,11 +33,11 @@ class ReplayWindowTest {
         boolean isNew(long sequence) {
             boolean isTooOld =
                     Long.compareUnsigned(sequence, highest) <= 0 && Long.compareUnsigned(highest - sequence, size) >= 0;
-            return Long.compareUnsigned(sequence, first) >= 0 && !isTooOld && !came.contains(sequence);
+            return Long.compareUnsigned(sequence, first) >= 0 && !isTooOld && !received.contains(sequence);
         }
 
         void accept(long sequence) {
-            came.add(sequence);
+            received.add(sequence);
             if (Long.compareUnsigned(sequence, highest) > 0) {
                 highest = sequence;
             }
@@ -45,7 +45,7 @@ class ReplayWindowTest {
     }
 
     @Property(tries = 500)
-    void equalsASetOfAllThatCame(@ForAll("firsts") long first, @ForAll("steps") List<Long> steps) {
+    void matchesASetOfAllReceivedNumbers(@ForAll("firsts") long first, @ForAll("steps") List<Long> steps) {
         for (int size : new int[] {64, 192, 4032}) {
             var window = new ReplayWindow(first, size);
             var model = new Model(first, size);
@@ -83,7 +83,7 @@ class ReplayWindowTest {
     }
 
     @Test
-    void takesEachNumberOfAWindowThatArrivesBackwards() {
+    void acceptsAWholeWindowInReverseOrder() {
         var window = new ReplayWindow(1, 4032);
         for (long sequence = 10_000; sequence > 10_000 - 4032; sequence--) {
             assertThat(window.isNew(sequence)).as("%d", sequence).isTrue();
@@ -96,7 +96,7 @@ class ReplayWindowTest {
     }
 
     @Test
-    void takesNothingBelowTheFirstAndAllFromThereInAnyOrder() {
+    void rejectsNumbersBelowTheFirstAndAcceptsTheRestInAnyOrder() {
         for (long first = 1; first < 300; first++) {
             var window = new ReplayWindow(first, 192);
             for (long sequence = first - 1; sequence >= 0; sequence--) {
@@ -115,7 +115,7 @@ class ReplayWindowTest {
     }
 
     @Test
-    void endsWithTheLastNumberThereIs() {
+    void stopsAtTheMaximumSequenceNumber() {
         var window = new ReplayWindow(1, 64);
         window.accept(-2); // 2^64 − 2
         assertThat(window.isNew(-1)).isTrue();
@@ -127,7 +127,7 @@ class ReplayWindowTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 63, 65, 128, 2048, -64})
-    void refusesSizesThatAreNone(int size) {
+    void rejectsInvalidSizes(int size) {
         assertThatThrownBy(() -> new ReplayWindow(1, size))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("a replay window of " + size);

@@ -25,7 +25,7 @@ final class AddressRewrite {
      * @param packet the packet's current addresses and ports
      * @param to the new addresses and ports, of the same IP version
      */
-    static void rewrite(PacketBatch batch, int index, Ends packet, Ends to) {
+    static void rewrite(PacketBatch batch, int index, FiveTuple packet, FiveTuple to) {
         Memory memory = batch.memory();
         int transport = packet.transport;
         if (batch.isChecksumPartial(index) && batch.checksumAt(index) != transport + checksumOffset(packet.protocol)) {
@@ -60,7 +60,13 @@ final class AddressRewrite {
      * @param quoteAt the offset of the quoted IP header
      */
     static void rewriteError(
-            PacketBatch batch, int index, Ends error, Addresses to, int quoteAt, Ends quoted, Ends quotedTo) {
+            PacketBatch batch,
+            int index,
+            FiveTuple error,
+            Addresses to,
+            int quoteAt,
+            FiveTuple quoted,
+            FiveTuple quotedTo) {
         Memory memory = batch.memory();
         int end = batch.start(index) + batch.length(index);
         int changed = Math.min(end, quoted.transport + TcpHeader.LENGTH) - quoteAt;
@@ -76,7 +82,7 @@ final class AddressRewrite {
         to.write(memory, batch.start(index));
     }
 
-    private static void rewriteQuote(Memory memory, int ip, int end, Ends quoted, Ends to) {
+    private static void rewriteQuote(Memory memory, int ip, int end, FiveTuple quoted, FiveTuple to) {
         int before = quoted.addresses.sum();
         int after = to.addresses.sum();
         to.addresses.write(memory, ip);
@@ -125,12 +131,12 @@ final class AddressRewrite {
         };
     }
 
-    private static void writePorts(Memory memory, int transport, Ends to) {
+    private static void writePorts(Memory memory, int transport, FiveTuple to) {
         UdpHeader.setSourcePort(memory, transport, to.sourcePort);
         UdpHeader.setDestinationPort(memory, transport, to.destinationPort);
     }
 
-    private static int ports(Ends ends) {
+    private static int ports(FiveTuple ends) {
         return OnesComplement.add(ends.sourcePort, ends.destinationPort);
     }
 

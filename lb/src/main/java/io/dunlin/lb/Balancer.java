@@ -40,11 +40,11 @@ public final class Balancer {
     private final Counters counters;
     private final LongPredicate mayAnswer;
 
-    private final Ends packet = new Ends();
-    private final Ends to = new Ends();
-    private final QuotedFlows quoted;
+    private final FiveTuple packet = new FiveTuple();
+    private final FiveTuple to = new FiveTuple();
+    private final IcmpErrorTranslator quoted;
     private final FlowKey key;
-    private final FlowFetch fetch;
+    private final FlowPrefetcher fetch;
     private final Fragments fragments;
 
     /** The result of processing a packet. */
@@ -74,10 +74,10 @@ public final class Balancer {
         this.services = services;
         this.counters = counters;
         this.mayAnswer = mayAnswer;
-        quoted = new QuotedFlows(flows, services);
+        quoted = new IcmpErrorTranslator(flows, services);
         key = flows.newKey();
         fragments = new Fragments(flows.fragments(), counters);
-        fetch = new FlowFetch(flows, services);
+        fetch = new FlowPrefetcher(flows, services);
     }
 
     /**
@@ -120,11 +120,11 @@ public final class Balancer {
     public Verdict outbound(PacketBatch batch, int index, int vni, long nowNanos) {
         fetch.run();
         fragments.begin();
-        Ends.Kind kind = packet.read(batch, index);
+        FiveTuple.Kind kind = packet.read(batch, index);
         Addresses from = packet.addresses;
         VirtualService service = services.getAcquire().virtualServiceAt(vni, from.destinationHigh, from.destinationLow);
         if (service == null) {
-            return opensDirectly(batch, kind) && !passes(vni, nowNanos)
+            return isDirectSyn(batch, kind) && !hasNoConflictingFlow(vni, nowNanos)
                     ? reset(batch, index, DropReason.SERVICE_UNAVAILABLE)
                     : fromBackend(batch, index, kind, vni, nowNanos);
         }
@@ -134,7 +134,7 @@ public final class Balancer {
                 quoted.errorToService(batch, index, packet, service, vni)
                         ? Verdict.REWRITTEN
                         : drop(batch, index, DropReason.SERVICE_ICMP);
-            case FRAGMENT -> fragments.follow(batch, index, vni, packet.addresses, to.addresses, nowNanos);
+            case FRAGMENT -> fragments.translateLater(batch, index, vni, packet.addresses, to.addresses, nowNanos);
             case OTHER -> unreachable(batch, index, nowNanos);
         };
     }
@@ -156,10 +156,10 @@ public final class Balancer {
     private Verdict toService(PacketBatch batch, int index, VirtualService service, int vni, long nowNanos) {
         Addresses from = packet.addresses;
         boolean tcp = packet.protocol == IpProtocol.TCP;
-        boolean begins = !tcp || isFirst(batch.memory());
+        boolean begins = !tcp || isInitialSyn(batch.memory());
         key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.sourcePort);
         if (!findFlow(batch, index, service, begins, nowNanos)) {
-            if (answersHairpin(batch, index, service, vni, nowNanos)) {
+            if (translateHairpinReply(batch, index, service, vni, nowNanos)) {
                 return rewrite(batch, index, vni, nowNanos);
             }
             key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.sourcePort);
@@ -172,7 +172,7 @@ public final class Balancer {
     }
 
     /** Returns whether the packet is an initial SYN. */
-    private boolean isFirst(Memory memory) {
+    private boolean isInitialSyn(Memory memory) {
         int relevant = TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK | TcpHeader.FLAG_RST | TcpHeader.FLAG_FIN;
         return (TcpHeader.flags(memory, packet.transport) & relevant) == TcpHeader.FLAG_SYN;
     }
@@ -192,7 +192,7 @@ public final class Balancer {
             // Read under the lock, so the table is at least as recent as the flow.
             ServiceTable now = services.getAcquire();
             if (hasEnded(shard, record, service, begins, now, nowNanos)) {
-                FlowTable.end(shard, record, now);
+                FlowTable.remove(shard, record, now);
                 return false;
             }
             advanceByClient(batch, index, shard, record, service, nowNanos, now);
@@ -207,13 +207,13 @@ public final class Balancer {
             FlowShard shard, int record, VirtualService service, boolean begins, ServiceTable now, long nowNanos) {
         Memory records = shard.records();
         int at = FlowShard.at(record);
-        return service.hasForgotten(records, at, nowNanos)
+        return service.isExpired(records, at, nowNanos)
                 || begins && FlowRecord.state(records, at) == FlowState.CLOSED // The client is reusing the port.
-                || hasLost(service, FlowRecord.member(records, at), now, nowNanos);
+                || hasLostBackend(service, FlowRecord.member(records, at), now, nowNanos);
     }
 
-    private static boolean hasLost(VirtualService service, int id, ServiceTable now, long nowNanos) {
-        if (service.isSound(id)) {
+    private static boolean hasLostBackend(VirtualService service, int id, ServiceTable now, long nowNanos) {
+        if (service.isKnownHealthy(id)) {
             return false;
         }
         Member member = now.member(id);
@@ -241,7 +241,7 @@ public final class Balancer {
                 if (member == null) {
                     return false;
                 }
-                record = flows.begin(
+                record = flows.insert(
                         shard,
                         key,
                         service.id(),
@@ -287,7 +287,7 @@ public final class Balancer {
             ServiceTable now) {
         int ticks = FlowClock.ticks(nowNanos);
         if (key.protocol == IpProtocol.TCP) {
-            TcpFlow.takeFromClient(batch, index, packet.transport, shard, record, service, ticks, now);
+            TcpFlow.onClientSegment(batch, index, packet.transport, shard, record, service, ticks, now);
         } else {
             // Traffic in only one direction does not establish a flow.
             FlowRecord.setLastSeen(shard.records(), FlowShard.at(record), ticks);
@@ -298,7 +298,8 @@ public final class Balancer {
      * Returns whether the packet is the reply in a hairpin flow, and if so stores its translation in {@link #to}. The
      * backend addresses such a reply to the VIP, which it saw as the source.
      */
-    private boolean answersHairpin(PacketBatch batch, int index, VirtualService service, int vni, long nowNanos) {
+    private boolean translateHairpinReply(
+            PacketBatch batch, int index, VirtualService service, int vni, long nowNanos) {
         Addresses from = packet.addresses;
         key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.destinationPort);
         FlowShard shard = flows.shard(key);
@@ -323,15 +324,18 @@ public final class Balancer {
      * Returns whether the packet, which is not addressed to a VIP, is an initial SYN whose replies an existing flow
      * might rewrite.
      */
-    private boolean opensDirectly(PacketBatch batch, Ends.Kind kind) {
-        return kind == Ends.Kind.FLOW && packet.protocol == IpProtocol.TCP && isFirst(batch.memory()) && flows.isUsed();
+    private boolean isDirectSyn(PacketBatch batch, FiveTuple.Kind kind) {
+        return kind == FiveTuple.Kind.FLOW
+                && packet.protocol == IpProtocol.TCP
+                && isInitialSyn(batch.memory())
+                && flows.isUsed();
     }
 
     /**
      * Returns whether replies to the SYN will reach the client unchanged. They will not if a connection through a VIP
      * uses the same ports.
      */
-    private boolean passes(int vni, long nowNanos) {
+    private boolean hasNoConflictingFlow(int vni, long nowNanos) {
         Addresses from = packet.addresses;
         key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.sourcePort);
         FlowShard shard = flows.shard(key);
@@ -351,25 +355,25 @@ public final class Balancer {
         }
     }
 
-    private Verdict fromBackend(PacketBatch batch, int index, Ends.Kind kind, int vni, long nowNanos) {
+    private Verdict fromBackend(PacketBatch batch, int index, FiveTuple.Kind kind, int vni, long nowNanos) {
         if (!flows.isUsed()) {
             return Verdict.PASSED;
         }
         return switch (kind) {
             case FLOW ->
-                answersClient(batch, index, vni, nowNanos)
+                translateReply(batch, index, vni, nowNanos)
                         ? rewrite(batch, index, vni, nowNanos)
                         : pass(batch, index, vni, nowNanos);
             case ERROR -> quoted.errorToClient(batch, index, packet, vni) ? Verdict.REWRITTEN : Verdict.PASSED;
             case FRAGMENT ->
-                mayBeBackends()
-                        ? fragments.follow(batch, index, vni, packet.addresses, to.addresses, nowNanos)
+                mayBeFromBackend()
+                        ? fragments.translateLater(batch, index, vni, packet.addresses, to.addresses, nowNanos)
                         : Verdict.PASSED;
             case OTHER -> pass(batch, index, vni, nowNanos);
         };
     }
 
-    private boolean mayBeBackends() {
+    private boolean mayBeFromBackend() {
         return flows.mayBeBackend(packet.addresses.sourceHigh, packet.addresses.sourceLow);
     }
 
@@ -378,13 +382,13 @@ public final class Balancer {
      * the service.
      */
     private Verdict pass(PacketBatch batch, int index, int vni, long nowNanos) {
-        if (mayBeBackends()) {
-            fragments.lead(batch, index, vni, packet.addresses, packet.addresses, nowNanos);
+        if (mayBeFromBackend()) {
+            fragments.recordFirst(batch, index, vni, packet.addresses, packet.addresses, nowNanos);
         }
         return Verdict.PASSED;
     }
 
-    private boolean answersClient(PacketBatch batch, int index, int vni, long nowNanos) {
+    private boolean translateReply(PacketBatch batch, int index, int vni, long nowNanos) {
         Addresses from = packet.addresses;
         key.set(vni, packet.protocol, from.destinationHigh, from.destinationLow, packet.destinationPort);
         FlowShard shard = flows.shard(key);
@@ -423,14 +427,14 @@ public final class Balancer {
             ServiceTable now) {
         int ticks = FlowClock.ticks(nowNanos);
         if (key.protocol == IpProtocol.TCP) {
-            TcpFlow.takeFromBackend(batch, index, packet.transport, shard, record, service, ticks, now);
+            TcpFlow.onBackendSegment(batch, index, packet.transport, shard, record, service, ticks, now);
         } else {
             FlowTable.advance(shard, record, FlowState.ESTABLISHED, ticks, now);
         }
     }
 
     private Verdict rewrite(PacketBatch batch, int index, int vni, long nowNanos) {
-        fragments.lead(batch, index, vni, packet.addresses, to.addresses, nowNanos);
+        fragments.recordFirst(batch, index, vni, packet.addresses, to.addresses, nowNanos);
         AddressRewrite.rewrite(batch, index, packet, to);
         return batch.isDropped(index) ? Verdict.DROPPED : Verdict.REWRITTEN;
     }

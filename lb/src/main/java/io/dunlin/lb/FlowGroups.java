@@ -62,7 +62,7 @@ final class FlowGroups {
     }
 
     /** Returns the number of records above which strays become frequent. */
-    int enough() {
+    int growThreshold() {
         return capacity() / 4 * 3;
     }
 
@@ -104,7 +104,7 @@ final class FlowGroups {
      * Claims a free slot, in the hash's home group if possible, and returns its record number. At least one slot must
      * be free.
      */
-    int take(long hash) {
+    int claim(long hash) {
         int group = group(hash);
         long free = tagged(group, FREE);
         if (free != 0) {

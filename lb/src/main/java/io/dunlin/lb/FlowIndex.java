@@ -9,7 +9,7 @@ final class FlowIndex {
     /** The slot number that means "not found". */
     static final int NONE = -1;
 
-    private static final int FIRST_SLOTS = 16;
+    private static final int INITIAL_SLOTS = 16;
 
     private final FlowMemory memory;
     private long[] slots;
@@ -22,7 +22,7 @@ final class FlowIndex {
      */
     FlowIndex(FlowMemory memory) {
         this.memory = memory;
-        this.slots = memory.allocateWords(FIRST_SLOTS);
+        this.slots = memory.allocateWords(INITIAL_SLOTS);
     }
 
     boolean isEmpty() {
@@ -30,7 +30,7 @@ final class FlowIndex {
     }
 
     /** Returns the slot at which probing for a hash starts. */
-    int begin(int hash) {
+    int homeSlot(int hash) {
         return hash & slots.length - 1;
     }
 
@@ -61,7 +61,7 @@ final class FlowIndex {
      *
      * @throws OutOfMemoryError if it cannot grow; the index is then unchanged
      */
-    void makeRoom() {
+    void ensureCapacity() {
         if (size >= slots.length / 2) {
             grow();
         }
@@ -84,13 +84,13 @@ final class FlowIndex {
     /** Removes the entry of a record, which must be in the index. */
     void remove(int hash, int record) {
         int mask = slots.length - 1;
-        int hole = find(hash, begin(hash));
+        int hole = find(hash, homeSlot(hash));
         while (record(hole) != record) {
             hole = find(hash, hole + 1);
         }
         // Shift later entries of the probe sequence back, so that no tombstones are needed.
         for (int next = hole + 1 & mask; slots[next] != 0; next = next + 1 & mask) {
-            int home = begin((int) (slots[next] >>> 32));
+            int home = homeSlot((int) (slots[next] >>> 32));
             if ((next - home & mask) >= (next - hole & mask)) {
                 slots[hole] = slots[next];
                 hole = next;
@@ -112,7 +112,7 @@ final class FlowIndex {
 
     private void put(long entry) {
         int mask = slots.length - 1;
-        int slot = begin((int) (entry >>> 32));
+        int slot = homeSlot((int) (entry >>> 32));
         while (slots[slot] != 0) {
             slot = slot + 1 & mask;
         }

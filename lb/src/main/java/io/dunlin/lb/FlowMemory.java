@@ -7,28 +7,28 @@ import java.util.function.IntFunction;
 
 /** Allocates the records and indexes of a flow table's shards, and backs off after an allocation fails. Thread-safe. */
 final class FlowMemory {
-    static final Duration PAUSE = Duration.ofMinutes(1);
+    static final Duration BACKOFF = Duration.ofMinutes(1);
 
-    private static final int PAUSE_TICKS = FlowClock.ticks(PAUSE);
+    private static final int BACKOFF_TICKS = FlowClock.ticks(BACKOFF);
 
     private final IntFunction<Memory> records;
     private final IntFunction<long[]> words;
-    private final Refusals ofRecords = new Refusals();
-    private final Refusals ofWords = new Refusals();
+    private final AllocationFailures recordFailures = new AllocationFailures();
+    private final AllocationFailures indexFailures = new AllocationFailures();
 
     /**
      * Tracks failed allocations. Before the JVM fails an allocation it runs the garbage collector, and for direct
      * memory it also waits half a second, all while the caller holds a shard's lock. After one failure, therefore, no
      * shard allocates for a while.
      */
-    static final class Refusals {
+    static final class AllocationFailures {
         private final AtomicLong count = new AtomicLong();
         private volatile boolean isRefused;
         private volatile int refusedTicks;
 
         /** Returns whether an allocation may be attempted, that is, whether no backoff is in effect. */
         boolean allow(int ticks) {
-            return !isRefused || ticks - refusedTicks >= PAUSE_TICKS;
+            return !isRefused || ticks - refusedTicks >= BACKOFF_TICKS;
         }
 
         /** Records that a shard failed to grow, and starts the backoff. */
@@ -70,16 +70,16 @@ final class FlowMemory {
     }
 
     /** Returns the failures to allocate records. */
-    Refusals ofRecords() {
-        return ofRecords;
+    AllocationFailures recordFailures() {
+        return recordFailures;
     }
 
     /** Returns the failures to allocate indexes for existing records. */
-    Refusals ofWords() {
-        return ofWords;
+    AllocationFailures indexFailures() {
+        return indexFailures;
     }
 
-    long refusals() {
-        return ofRecords.count.get() + ofWords.count.get();
+    long failures() {
+        return recordFailures.count.get() + indexFailures.count.get();
     }
 }

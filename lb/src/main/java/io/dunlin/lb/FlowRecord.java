@@ -150,7 +150,7 @@ final class FlowRecord {
      * Returns whether the record is the client's flow to the given service port. The VNI is not compared, because a
      * service ID belongs to only one network.
      */
-    static boolean isOf(Memory memory, int at, FlowKey key, int service, int vipPort) {
+    static boolean matchesService(Memory memory, int at, FlowKey key, int service, int vipPort) {
         return memory.hostI64(at + CLIENT_LOW) == key.clientLow
                 && memory.hostI64(at + FRONT) == front(key, service, vipPort)
                 && memory.hostI64(at + CLIENT_HIGH) == key.clientHigh
@@ -158,7 +158,7 @@ final class FlowRecord {
     }
 
     /** Returns whether the record is the client's flow with the given backend address and port. */
-    static boolean isWith(
+    static boolean matchesBackend(
             Memory memory, int at, FlowKey key, long backendHigh, long backendLow, int backendPort, boolean hairpin) {
         return memory.hostI64(at + CLIENT_LOW) == key.clientLow
                 && memory.hostI64(at + BACK) >> 16 == back(key, backendPort, hairpin)

@@ -25,7 +25,7 @@ final class FlowShard {
     /** The number of records sampled to select one for eviction. */
     private static final int SAMPLE = 32;
 
-    private static final int FIRST_GROUPS = 4;
+    private static final int INITIAL_GROUPS = 4;
 
     private static final VarHandle LOCKED;
 
@@ -45,9 +45,9 @@ final class FlowShard {
 
     private final FlowKey moved;
     private final FlowMemory memory;
-    private final int mostSettled;
-    private final int mostRecords;
-    private final int mostGroups;
+    private final int configuredMaxSettled;
+    private final int configuredMaxRecords;
+    private final int maxGroups;
     /** The effective limits, here and in {@code maxRecords}: the configured values, or lower ones if memory ran out. */
     private int maxSettled;
 
@@ -71,12 +71,12 @@ final class FlowShard {
     FlowShard(long seed, int maxSettled, int maxOpening, FlowMemory memory) {
         this.moved = new FlowKey(seed);
         this.memory = memory;
-        this.mostSettled = maxSettled;
-        this.mostRecords = maxSettled + maxOpening;
-        this.mostGroups = FlowGroups.countFor(mostRecords);
-        this.maxSettled = mostSettled;
-        this.maxRecords = mostRecords;
-        this.groups = new FlowGroups(Math.min(FIRST_GROUPS, mostGroups), memory);
+        this.configuredMaxSettled = maxSettled;
+        this.configuredMaxRecords = maxSettled + maxOpening;
+        this.maxGroups = FlowGroups.countFor(configuredMaxRecords);
+        this.maxSettled = configuredMaxSettled;
+        this.maxRecords = configuredMaxRecords;
+        this.groups = new FlowGroups(Math.min(INITIAL_GROUPS, maxGroups), memory);
         this.opening = new OpeningQueue(groups.capacity());
         this.straysByService = new FlowIndex(memory);
         this.straysByBackend = new FlowIndex(memory);
@@ -102,7 +102,7 @@ final class FlowShard {
     }
 
     /**
-     * Returns the groups, for {@link FlowFetch}, which does not take the lock. The result may be stale, but is safely
+     * Returns the groups, for {@link FlowPrefetcher}, which does not take the lock. The result may be stale, but is safely
      * published through its final fields.
      */
     FlowGroups groups() {
@@ -146,7 +146,7 @@ final class FlowShard {
         int group = groups.group(key.hash);
         for (long set = groups.candidates(group, key.hash); set != 0; set &= set - 1) {
             int record = FlowGroups.first(group, set);
-            if (FlowRecord.isOf(records, at(record), key, service, vipPort)) {
+            if (FlowRecord.matchesService(records, at(record), key, service, vipPort)) {
                 return record;
             }
         }
@@ -159,7 +159,7 @@ final class FlowShard {
                 slot != FlowIndex.NONE;
                 slot = straysByService.find(hash, slot + 1)) {
             int record = straysByService.record(slot);
-            if (FlowRecord.isOf(records(), at(record), key, service, vipPort)) {
+            if (FlowRecord.matchesService(records(), at(record), key, service, vipPort)) {
                 return record;
             }
         }
@@ -172,7 +172,7 @@ final class FlowShard {
         int group = groups.group(key.hash);
         for (long set = groups.candidates(group, key.hash); set != 0; set &= set - 1) {
             int record = FlowGroups.first(group, set);
-            if (FlowRecord.isWith(records, at(record), key, backendHigh, backendLow, backendPort, hairpin)) {
+            if (FlowRecord.matchesBackend(records, at(record), key, backendHigh, backendLow, backendPort, hairpin)) {
                 return record;
             }
         }
@@ -187,7 +187,7 @@ final class FlowShard {
                 slot != FlowIndex.NONE;
                 slot = straysByBackend.find(hash, slot + 1)) {
             int record = straysByBackend.record(slot);
-            if (FlowRecord.isWith(records(), at(record), key, backendHigh, backendLow, backendPort, hairpin)) {
+            if (FlowRecord.matchesBackend(records(), at(record), key, backendHigh, backendLow, backendPort, hairpin)) {
                 return record;
             }
         }
@@ -199,11 +199,11 @@ final class FlowShard {
      * record, or {@link #NONE} if it would be a stray and there is no memory to index it.
      */
     int insert(FlowKey key, int service, int vipPort, Member member, int backendPort, int ticks) {
-        if (size >= groups.enough() && groups.count() < mostGroups) {
+        if (size >= groups.growThreshold() && groups.count() < maxGroups) {
             grow(ticks);
         }
-        int record = groups.take(key.hash);
-        if (groups.isStray(record) && !hasRoomForStray(ticks)) {
+        int record = groups.claim(key.hash);
+        if (groups.isStray(record) && !canIndexStray(ticks)) {
             groups.free(record);
             return NONE;
         }
@@ -234,7 +234,7 @@ final class FlowShard {
         int victim = NONE;
         long least = Long.MAX_VALUE;
         int sampled = 0;
-        for (int looked = 0; looked < capacity() && sampled < SAMPLE; looked++) {
+        for (int scanned = 0; scanned < capacity() && sampled < SAMPLE; scanned++) {
             hand = hand + 1 < capacity() ? hand + 1 : 0;
             int at = at(hand);
             int state = FlowRecord.state(records(), at);
@@ -264,7 +264,7 @@ final class FlowShard {
 
     void remove(int record) {
         if (groups.isStray(record)) {
-            forgetStray(FlowRecord.key(records(), at(record), moved), record);
+            unindexStray(FlowRecord.key(records(), at(record), moved), record);
         }
         if (opening.contains(record)) {
             opening.remove(record);
@@ -278,8 +278,8 @@ final class FlowShard {
 
     /** Doubles the capacity, or keeps the current capacity if no memory is available. */
     private void grow(int ticks) {
-        if (!memory.ofRecords().allow(ticks)) {
-            stay();
+        if (!memory.recordFailures().allow(ticks)) {
+            limitToCapacity();
             return;
         }
         FlowGroups old = groups;
@@ -287,28 +287,28 @@ final class FlowShard {
         FlowIndex byService = straysByService;
         FlowIndex byBackend = straysByBackend;
         try {
-            var grown = new FlowGroups(Math.min(2 * old.count(), mostGroups), memory);
+            var grown = new FlowGroups(Math.min(2 * old.count(), maxGroups), memory);
             opening = new OpeningQueue(grown.capacity());
             straysByService = new FlowIndex(memory);
             straysByBackend = new FlowIndex(memory);
             groups = grown;
             moveAll(old, queue);
-            maxSettled = mostSettled;
-            maxRecords = mostRecords;
+            maxSettled = configuredMaxSettled;
+            maxRecords = configuredMaxRecords;
         } catch (OutOfMemoryError e) { // Continuing with a smaller table is better than losing the worker thread.
             groups = old;
             opening = queue;
             straysByService = byService;
             straysByBackend = byBackend;
-            memory.ofRecords().add(ticks);
-            stay();
+            memory.recordFailures().add(ticks);
+            limitToCapacity();
         }
     }
 
     /** Lowers the limits to fit the current capacity, and reserves a sixteenth of the slots for opening flows. */
-    private void stay() {
-        maxSettled = Math.min(mostSettled, groups.enough());
-        maxRecords = Math.min(mostRecords, groups.enough() + groups.capacity() / 16);
+    private void limitToCapacity() {
+        maxSettled = Math.min(configuredMaxSettled, groups.growThreshold());
+        maxRecords = Math.min(configuredMaxRecords, groups.growThreshold() + groups.capacity() / 16);
     }
 
     private void moveAll(FlowGroups old, OpeningQueue queue) {
@@ -324,11 +324,11 @@ final class FlowShard {
 
     private int move(FlowGroups old, int oldRecord) {
         FlowKey key = FlowRecord.key(old.records(), at(oldRecord), moved);
-        int record = groups.take(key.hash);
+        int record = groups.claim(key.hash);
         old.records().copyTo(records(), at(oldRecord), at(record), FlowRecord.BYTES);
         if (groups.isStray(record)) {
-            straysByService.makeRoom();
-            straysByBackend.makeRoom();
+            straysByService.ensureCapacity();
+            straysByBackend.ensureCapacity();
             indexStray(key, record);
         }
         return record;
@@ -338,13 +338,13 @@ final class FlowShard {
      * Returns whether another stray can be indexed. An index that cannot grow fills beyond its usual load factor, but
      * never completely.
      */
-    private boolean hasRoomForStray(int ticks) {
-        if (memory.ofWords().allow(ticks)) {
+    private boolean canIndexStray(int ticks) {
+        if (memory.indexFailures().allow(ticks)) {
             try {
-                straysByService.makeRoom();
-                straysByBackend.makeRoom();
+                straysByService.ensureCapacity();
+                straysByBackend.ensureCapacity();
             } catch (OutOfMemoryError e) {
-                memory.ofWords().add(ticks);
+                memory.indexFailures().add(ticks);
             }
         }
         return !straysByService.isCrowded() && !straysByBackend.isCrowded();
@@ -355,7 +355,7 @@ final class FlowShard {
         straysByBackend.add(hashByBackend(key, record), record);
     }
 
-    private void forgetStray(FlowKey key, int record) {
+    private void unindexStray(FlowKey key, int record) {
         straysByService.remove(hashByService(key, record), record);
         straysByBackend.remove(hashByBackend(key, record), record);
     }

@@ -28,7 +28,7 @@ public final class FlowSweep {
     private final AtomicReference<ServiceTable> services;
     private final int[] vni;
 
-    private final Ends ends = new Ends();
+    private final FiveTuple ends = new FiveTuple();
     private int shardNumber;
     private int shardCapacity;
     private int record;
@@ -77,7 +77,7 @@ public final class FlowSweep {
             isScheduled = true;
             nextRoundNanos = nowNanos + ROUND_NANOS;
         }
-        for (int looked = 0; looked < SLICE && hasRoom(batch); looked += CHUNK) {
+        for (int scanned = 0; scanned < SLICE && hasCapacity(batch); scanned += CHUNK) {
             if (shardNumber == flows.shards()) {
                 // If services changed during this scan, another one starts.
                 swept = sweeping;
@@ -95,7 +95,7 @@ public final class FlowSweep {
         return vni[index];
     }
 
-    private static boolean hasRoom(PacketBatch batch) {
+    private static boolean hasCapacity(PacketBatch batch) {
         return batch.slots() - batch.slotsUsed() >= RESETS_PER_FLOW;
     }
 
@@ -108,7 +108,7 @@ public final class FlowSweep {
                 record = 0; // The shard has grown and moved its records, so scan it again.
             }
             int end = Math.min(record + CHUNK, shardCapacity);
-            while (record < end && hasRoom(batch)) {
+            while (record < end && hasCapacity(batch)) {
                 if (FlowRecord.state(shard.records(), FlowShard.at(record)) != FlowState.FREE) {
                     sweep(batch, shard, now, nowNanos);
                 }
@@ -133,9 +133,9 @@ public final class FlowSweep {
             if (service != null) {
                 resetBoth(batch, records, at, service);
             }
-            FlowTable.end(shard, record, now);
-        } else if (service != null && service.hasForgotten(records, at, nowNanos)) {
-            FlowTable.end(shard, record, now);
+            FlowTable.remove(shard, record, now);
+        } else if (service != null && service.isExpired(records, at, nowNanos)) {
+            FlowTable.remove(shard, record, now);
         }
     }
 

@@ -30,7 +30,7 @@ public final class FlowTable {
      * The headroom of each shard above the mean load, in standard deviations, because hashing fills the shards
      * unevenly.
      */
-    private static final int CHANCE = 6;
+    private static final int HEADROOM_DEVIATIONS = 6;
     /** The ratio of the capacity for settled flows to the capacity reserved for opening flows. */
     private static final int OPENING_SHARE = 16;
 
@@ -64,7 +64,7 @@ public final class FlowTable {
         this.memory = memory;
         seed = random.nextLong();
         int mean = maxFlows / SHARDS;
-        int share = mean + (int) (CHANCE * Math.sqrt(mean));
+        int share = mean + (int) (HEADROOM_DEVIATIONS * Math.sqrt(mean));
         for (int i = 0; i < SHARDS; i++) {
             shards[i] = new FlowShard(seed, share, Math.max(1, share / OPENING_SHARE), memory);
         }
@@ -128,10 +128,10 @@ public final class FlowTable {
 
     /** Returns how often an allocation failed while growing the table or adding a flow. */
     public long memoryRefused() {
-        return memory.refusals();
+        return memory.failures();
     }
 
-    /** Returns whether the records exceed the CPU cache, so that {@linkplain FlowFetch prefetching} pays off. */
+    /** Returns whether the records exceed the CPU cache, so that {@linkplain FlowPrefetcher prefetching} pays off. */
     boolean isLarge() {
         return shards[0].groups().capacity() >= LARGE / SHARDS; // All shards have about the same size.
     }
@@ -162,7 +162,7 @@ public final class FlowTable {
         return fragments;
     }
 
-    private void noteBackend(IpAddress backend) {
+    private void recordBackend(IpAddress backend) {
         int bit = backendBit(backend.high(), backend.low());
         long word = backends.get(bit / Long.SIZE);
         while ((word >>> bit & 1) == 0) {
@@ -187,7 +187,7 @@ public final class FlowTable {
      * Adds a new flow to a shard that the caller has locked. Returns its record, or {@link FlowShard#NONE} if there is
      * no memory for it.
      */
-    int begin(
+    int insert(
             FlowShard shard,
             FlowKey key,
             int service,
@@ -199,10 +199,10 @@ public final class FlowTable {
         if (!isUsed) {
             isUsed = true; // Set before the first packet is sent, and therefore before any reply arrives.
         }
-        noteBackend(member.address(key.isIpv4()));
+        recordBackend(member.address(key.isIpv4()));
         int victim = shard.victimOfInsert();
         if (victim != FlowShard.NONE) {
-            end(shard, victim, services);
+            remove(shard, victim, services);
         }
         int record = shard.insert(key, service, vipPort, member, backendPort, ticks);
         if (record != FlowShard.NONE) {
@@ -233,15 +233,15 @@ public final class FlowTable {
         int at = FlowShard.at(record);
         VirtualService service = services.virtualService(FlowRecord.service(records, at));
         boolean isOver = FlowRecord.state(records, at) == FlowState.CLOSED
-                || service != null && service.hasForgotten(records, at, nowNanos);
+                || service != null && service.isExpired(records, at, nowNanos);
         if (isOver) {
-            end(shard, record, services);
+            remove(shard, record, services);
         }
         return isOver;
     }
 
     /** Removes a flow from a shard that the caller has locked. */
-    static void end(FlowShard shard, int record, ServiceTable services) {
+    static void remove(FlowShard shard, int record, ServiceTable services) {
         Member member = services.member(FlowRecord.member(shard.records(), FlowShard.at(record)));
         if (member != null) {
             member.flows().decrementAndGet();
@@ -260,7 +260,7 @@ public final class FlowTable {
         if (shard.isOpening(record) && FlowState.isSettled(state)) {
             int victim = shard.victimOfSettling(ticks);
             if (victim != FlowShard.NONE) {
-                end(shard, victim, services);
+                remove(shard, victim, services);
             }
             shard.settle(record);
         }

@@ -21,8 +21,8 @@ import java.util.Objects;
 public record FlowTimeouts(
         Duration established, Duration opening, Duration halfClosed, Duration closed, Duration udp, Duration echo) {
     // The bounds must be initialized before DEFAULT, which is validated against them.
-    private static final Duration LEAST = Duration.ofSeconds(1);
-    private static final Duration MOST = Duration.ofDays(7); // The flow clock wraps after seven weeks.
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(7); // The flow clock wraps after seven weeks.
 
     /** The keepalive interval plus five minutes for the probes to be answered. RFC 5382 (REQ-5) requires four. */
     private static final Duration PAST_KEEPALIVE = Duration.ofHours(2).plusMinutes(5);
@@ -46,9 +46,9 @@ public record FlowTimeouts(
 
     private static void check(String what, Duration timeout) {
         Objects.requireNonNull(timeout);
-        if (timeout.compareTo(LEAST) < 0 || timeout.compareTo(MOST) > 0) {
-            throw new IllegalArgumentException(
-                    "invalid timeout " + timeout + " for " + what + " flows: expected " + LEAST + " to " + MOST);
+        if (timeout.compareTo(MIN_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
+            throw new IllegalArgumentException("invalid timeout " + timeout + " for " + what + " flows: expected "
+                    + MIN_TIMEOUT + " to " + MAX_TIMEOUT);
         }
     }
 

@@ -31,7 +31,7 @@ final class FragmentTable {
      * Records that the fragments of a datagram with the addresses {@code from} are translated to the addresses
      * {@code to}.
      */
-    synchronized void remember(int vni, int identification, Addresses from, Addresses to, long nowNanos) {
+    synchronized void put(int vni, int identification, Addresses from, Addresses to, long nowNanos) {
         if (entries.length == 0) {
             entries = new long[SETS * WAYS * WIDTH];
         }
@@ -66,7 +66,7 @@ final class FragmentTable {
      * Sets {@code to} to the translation of a fragment with the addresses {@code from}. Returns false if the first
      * fragment has not arrived.
      */
-    synchronized boolean recall(int vni, int identification, Addresses from, Addresses to, long nowNanos) {
+    synchronized boolean lookup(int vni, int identification, Addresses from, Addresses to, long nowNanos) {
         int entry = entries.length == 0 ? -1 : find(set(vni, identification, from), vni, identification, from);
         if (entry < 0 || isStale(entry, nowNanos)) {
             return false;

@@ -12,13 +12,13 @@ import io.dunlin.vxlan.packet.PacketBatch;
  * {@link FragmentTable}.
  */
 final class Fragments {
-    private final FragmentTable firsts;
+    private final FragmentTable translations;
     private final HeldFragments held = new HeldFragments();
     private final Counters counters;
     private boolean isHeld;
 
-    Fragments(FragmentTable firsts, Counters counters) {
-        this.firsts = firsts;
+    Fragments(FragmentTable translations, Counters counters) {
+        this.translations = translations;
         this.counters = counters;
     }
 
@@ -36,10 +36,10 @@ final class Fragments {
      * If the packet is a first fragment, records its translation for later fragments and releases those that were held
      * for it.
      */
-    void lead(PacketBatch batch, int index, int vni, Addresses from, Addresses to, long nowNanos) {
+    void recordFirst(PacketBatch batch, int index, int vni, Addresses from, Addresses to, long nowNanos) {
         long fragment = FragmentId.of(batch, index);
         if (fragment != FragmentId.NONE) {
-            firsts.remember(vni, (int) fragment, from, to, nowNanos);
+            translations.put(vni, (int) fragment, from, to, nowNanos);
             held.release(batch, vni, (int) fragment, from, nowNanos);
         }
     }
@@ -49,9 +49,9 @@ final class Fragments {
      *
      * @param to receives the new addresses
      */
-    Verdict follow(PacketBatch batch, int index, int vni, Addresses from, Addresses to, long nowNanos) {
+    Verdict translateLater(PacketBatch batch, int index, int vni, Addresses from, Addresses to, long nowNanos) {
         int fragment = (int) FragmentId.of(batch, index);
-        if (firsts.recall(vni, fragment, from, to, nowNanos)) {
+        if (translations.lookup(vni, fragment, from, to, nowNanos)) {
             if (to.isSame(from)) {
                 return Verdict.PASSED;
             }

@@ -10,10 +10,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param id the member's ID, which is never reused
  * @param serviceId the ID of the service
  * @param backend the backend's definition
- * @param isGone whether the backend was removed, and is retained only because it still has flows
+ * @param isRemoved whether the backend was removed, and is retained only because it still has flows
  * @param flows the number of flows, updated while holding the lock of the flow's shard
  */
-record Member(int id, int serviceId, Backend backend, boolean isGone, AtomicInteger flows) {
+record Member(int id, int serviceId, Backend backend, boolean isRemoved, AtomicInteger flows) {
     static Member create(int id, int serviceId, Backend backend) {
         return new Member(id, serviceId, backend, false, new AtomicInteger());
     }
@@ -22,7 +22,7 @@ record Member(int id, int serviceId, Backend backend, boolean isGone, AtomicInte
         return backend.equals(changed) ? this : new Member(id, serviceId, changed, false, flows);
     }
 
-    Member gone() {
+    Member asRemoved() {
         return new Member(id, serviceId, backend, true, flows);
     }
 
@@ -35,12 +35,12 @@ record Member(int id, int serviceId, Backend backend, boolean isGone, AtomicInte
     }
 
     boolean takesNewFlows(boolean ipv4) {
-        return isSound() && backend.address(ipv4) != null;
+        return isHealthy() && backend.address(ipv4) != null;
     }
 
     /** Returns whether the backend is present and healthy, so that its flows have no deadline. */
-    boolean isSound() {
-        return !isGone && backend.state() == Backend.State.HEALTHY;
+    boolean isHealthy() {
+        return !isRemoved && backend.state() == Backend.State.HEALTHY;
     }
 
     /**
@@ -48,7 +48,7 @@ record Member(int id, int serviceId, Backend backend, boolean isGone, AtomicInte
      * drain deadline.
      */
     boolean isLost(long nowNanos) {
-        return isGone
+        return isRemoved
                 || switch (backend.state()) {
                     case HEALTHY -> false;
                     case DRAINING -> nowNanos - backend.drainUntilNanos() >= 0;

@@ -6,9 +6,9 @@ final class OpeningQueue {
 
     private final int[] next;
     private final int[] previous;
-    private final boolean[] isThere;
+    private final boolean[] isQueued;
     private int oldest = NONE;
-    private int youngest = NONE;
+    private int newest = NONE;
 
     /**
      * Creates an empty queue.
@@ -18,7 +18,7 @@ final class OpeningQueue {
     OpeningQueue(int capacity) {
         next = new int[capacity];
         previous = new int[capacity];
-        isThere = new boolean[capacity];
+        isQueued = new boolean[capacity];
     }
 
     /** Returns the oldest record, or {@link FlowShard#NONE} if the queue is empty. */
@@ -32,24 +32,24 @@ final class OpeningQueue {
     }
 
     boolean contains(int record) {
-        return isThere[record];
+        return isQueued[record];
     }
 
     void add(int record) {
-        isThere[record] = true;
+        isQueued[record] = true;
         next[record] = NONE;
-        previous[record] = youngest;
-        if (youngest == NONE) {
+        previous[record] = newest;
+        if (newest == NONE) {
             oldest = record;
         } else {
-            next[youngest] = record;
+            next[newest] = record;
         }
-        youngest = record;
+        newest = record;
     }
 
     /** Removes a record, which must be in the queue. */
     void remove(int record) {
-        isThere[record] = false;
+        isQueued[record] = false;
         int before = previous[record];
         int after = next[record];
         if (before == NONE) {
@@ -58,7 +58,7 @@ final class OpeningQueue {
             next[before] = after;
         }
         if (after == NONE) {
-            youngest = before;
+            newest = before;
         } else {
             previous[after] = before;
         }

@@ -194,12 +194,12 @@ public record Service(
         return name.toLowerCase(Locale.ROOT);
     }
 
-    static List<IpAddress> checkAddresses(String whose, List<IpAddress> addresses) {
+    static List<IpAddress> checkAddresses(String owner, List<IpAddress> addresses) {
         if (addresses.size() > 2
                 || addresses.size() == 2
                         && addresses.get(0).isIpv4() == addresses.get(1).isIpv4()) {
             throw new IllegalArgumentException(
-                    whose + " has addresses " + addresses + ": expected at most one of each IP version");
+                    owner + " has addresses " + addresses + ": expected at most one of each IP version");
         }
         return List.copyOf(addresses);
     }

@@ -162,12 +162,12 @@ public final class ServiceTable {
         return flows;
     }
 
-    private int flows(int vni, String service, Predicate<Backend> isMeant) {
+    private int flows(int vni, String service, Predicate<Backend> filter) {
         VirtualService found = services.get(Name.of(vni, service));
         return found == null
                 ? 0
                 : found.members().stream()
-                        .filter(member -> isMeant.test(member.backend()))
+                        .filter(member -> filter.test(member.backend()))
                         .mapToInt(member -> member.flows().get())
                         .sum();
     }
@@ -251,7 +251,7 @@ public final class ServiceTable {
             }
             for (Member member : old) {
                 if (all.stream().noneMatch(now -> now.id() == member.id())) {
-                    leavingNow.add(member.gone());
+                    leavingNow.add(member.asRemoved());
                 }
             }
             var now = new VirtualService(id, service, all, before, node);
@@ -270,7 +270,7 @@ public final class ServiceTable {
                 servicesNow = servicesNow.minus(name);
                 removeVips(before.service());
                 removedNow.add(before);
-                before.members().forEach(member -> leavingNow.add(member.gone()));
+                before.members().forEach(member -> leavingNow.add(member.asRemoved()));
             }
         }
 
@@ -318,29 +318,29 @@ public final class ServiceTable {
          * Discards removed backends and services that have no flows left. The others keep their IDs, because the RST
          * that terminates a client's flow must come from the service's VIP.
          */
-        private void forgetThoseWithoutFlows() {
+        private void discardUnreferenced() {
             leavingNow.removeIf(member -> {
-                boolean isForgotten = member.flows().get() == 0;
-                if (isForgotten) {
+                boolean isUnreferenced = member.flows().get() == 0;
+                if (isUnreferenced) {
                     memberEdit.remove(0, 0, member.id());
                 } else {
                     memberEdit.put(0, 0, member.id(), member);
                 }
-                return isForgotten;
+                return isUnreferenced;
             });
             var needed = new HashSet<Integer>();
             leavingNow.forEach(member -> needed.add(member.serviceId()));
             removedNow.removeIf(service -> {
-                boolean isForgotten = !needed.contains(service.id());
-                if (isForgotten) {
+                boolean isUnreferenced = !needed.contains(service.id());
+                if (isUnreferenced) {
                     idEdit.remove(0, 0, service.id());
                 }
-                return isForgotten;
+                return isUnreferenced;
             });
         }
 
         private ServiceTable commit() {
-            forgetThoseWithoutFlows();
+            discardUnreferenced();
             return new ServiceTable(
                     node,
                     servicesNow,

@@ -32,7 +32,7 @@ final class TcpFlow {
      *
      * @param tcp the offset of the TCP header
      */
-    static void takeFromClient(
+    static void onClientSegment(
             PacketBatch batch,
             int index,
             int tcp,
@@ -64,7 +64,7 @@ final class TcpFlow {
      *
      * @param tcp the offset of the TCP header
      */
-    static void takeFromBackend(
+    static void onBackendSegment(
             PacketBatch batch,
             int index,
             int tcp,
@@ -102,7 +102,7 @@ final class TcpFlow {
         if (distance == 0) {
             FlowTable.advance(shard, record, FlowState.CLOSED, ticks, now);
         } else if (distance > -WINDOW && distance < WINDOW) {
-            service.keepAsClosed(shard.records(), FlowShard.at(record), ticks);
+            service.expireAsClosed(shard.records(), FlowShard.at(record), ticks);
         }
     }
 }

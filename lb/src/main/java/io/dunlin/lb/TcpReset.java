@@ -22,7 +22,7 @@ final class TcpReset {
      * @param answer receives the tuple of the RST
      * @return false if the packet is itself a RST, which is never answered; the packet is then unchanged
      */
-    static boolean answer(PacketBatch batch, int index, Ends packet, Ends answer) {
+    static boolean answer(PacketBatch batch, int index, FiveTuple packet, FiveTuple answer) {
         Memory memory = batch.memory();
         int tcp = packet.transport;
         int flags = TcpHeader.flags(memory, tcp);
@@ -32,7 +32,7 @@ final class TcpReset {
         boolean acknowledges = (flags & TcpHeader.FLAG_ACK) != 0;
         int sequence = acknowledges ? TcpHeader.acknowledgment(memory, tcp) : 0;
         int acknowledgment = acknowledges ? 0 : endOf(batch, index, tcp);
-        answer.turn(packet);
+        answer.setReverseOf(packet);
         batch.resize(index, headers(answer.addresses));
         batch.setRewritten(index);
         int reset = acknowledges ? TcpHeader.FLAG_RST : TcpHeader.FLAG_RST | TcpHeader.FLAG_ACK;
@@ -57,7 +57,7 @@ final class TcpReset {
      *
      * @return the index of the RST in the batch
      */
-    static int append(PacketBatch batch, Ends ends, int sequence, int acknowledgment) {
+    static int append(PacketBatch batch, FiveTuple ends, int sequence, int acknowledgment) {
         int reset = TcpHeader.FLAG_RST | TcpHeader.FLAG_ACK;
         int tcp = write(batch.memory(), batch.nextStart(), ends, sequence, acknowledgment, reset);
         int index = batch.append(headers(ends.addresses));
@@ -70,7 +70,7 @@ final class TcpReset {
         return (ipv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH) + TcpHeader.LENGTH;
     }
 
-    private static int write(Memory memory, int ip, Ends ends, int sequence, int acknowledgment, int flags) {
+    private static int write(Memory memory, int ip, FiveTuple ends, int sequence, int acknowledgment, int flags) {
         Addresses addresses = ends.addresses;
         int tcp;
         if (IpAddress.isIpv4(addresses.sourceHigh, addresses.sourceLow)) {

@@ -34,7 +34,7 @@ final class VirtualService {
      * A bit set of healthy members, in which bit n represents the member with ID {@link #firstMember} + n. Members
      * outside this range of 64 IDs are omitted.
      */
-    private final long sound;
+    private final long healthyMembers;
 
     /** The lowest member ID. */
     private final int firstMember;
@@ -43,7 +43,7 @@ final class VirtualService {
     private static final class Candidates {
         private final AtomicLong cursor;
         private final Member[] members;
-        private final @Nullable BackendChoice choice;
+        private final @Nullable BackendSelector choice;
 
         private Candidates(Service service, List<Member> all, boolean ipv4, String node, AtomicLong cursor) {
             this.cursor = cursor;
@@ -59,7 +59,7 @@ final class VirtualService {
             }
             var chosen = service.prefersLocal() && !local.isEmpty() ? local : healthy;
             this.members = chosen.toArray(Member[]::new);
-            this.choice = chosen.isEmpty() ? null : BackendChoice.of(service.strategy(), members, cursor);
+            this.choice = chosen.isEmpty() ? null : BackendSelector.of(service.strategy(), members, cursor);
         }
     }
 
@@ -87,12 +87,12 @@ final class VirtualService {
         int first = members.stream().mapToInt(Member::id).min().orElse(0);
         long bits = 0;
         for (Member member : members) {
-            if (member.isSound() && member.id() - first < Long.SIZE) {
+            if (member.isHealthy() && member.id() - first < Long.SIZE) {
                 bits |= 1L << (member.id() - first);
             }
         }
         this.firstMember = first;
-        this.sound = bits;
+        this.healthyMembers = bits;
     }
 
     int id() {
@@ -127,19 +127,19 @@ final class VirtualService {
      * check the member itself. This fast path covers nearly all packets, and avoids a cache miss on the member when
      * there are many services.
      */
-    boolean isSound(int member) {
+    boolean isKnownHealthy(int member) {
         int n = member - firstMember;
-        return n >= 0 && n < Long.SIZE && (sound >>> n & 1) != 0;
+        return n >= 0 && n < Long.SIZE && (healthyMembers >>> n & 1) != 0;
     }
 
     /** Returns whether a flow of this service has been idle for longer than its timeout. */
-    boolean hasForgotten(Memory records, int at, long nowNanos) {
+    boolean isExpired(Memory records, int at, long nowNanos) {
         int idle = FlowClock.ticks(nowNanos) - FlowRecord.lastSeen(records, at);
         return idle > FlowState.timeout(FlowRecord.state(records, at), FlowRecord.protocol(records, at), timeouts);
     }
 
     /** Makes a flow expire after the timeout of closed flows, unless another packet arrives. */
-    void keepAsClosed(Memory records, int at, int ticks) {
+    void expireAsClosed(Memory records, int at, int ticks) {
         int timeout = FlowState.timeout(FlowRecord.state(records, at), FlowRecord.protocol(records, at), timeouts);
         FlowRecord.setLastSeen(records, at, ticks - Math.max(0, timeout - timeouts.closed()));
     }
@@ -166,7 +166,7 @@ final class VirtualService {
 
     /** Returns the index of the candidate for a new flow. There must be at least one candidate. */
     int choose(boolean ipv4, long clientHigh, long clientLow) {
-        BackendChoice choice = (ipv4 ? this.ipv4 : ipv6).choice;
+        BackendSelector choice = (ipv4 ? this.ipv4 : ipv6).choice;
         if (choice == null) {
             throw new IllegalStateException("service \"" + service.name() + "\" has no backend");
         }

@@ -3,7 +3,7 @@ package io.dunlin.lb;
 import static io.dunlin.lb.Balancer.Verdict.REWRITTEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.lb.TestPackets.End;
+import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.Segmenter;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.InternetChecksum;
@@ -28,7 +28,7 @@ class AddressRewritePropertyTest {
     }
 
     @Property
-    void checksumsAreWhatAFullComputationGives(
+    void checksumsMatchAFullComputation(
             @ForAll boolean ipv4,
             @ForAll boolean tcp,
             @ForAll long from,
@@ -38,11 +38,11 @@ class AddressRewritePropertyTest {
             @ForAll @IntRange(min = 1, max = 65_535) int port,
             @ForAll @IntRange(min = 1, max = 65_535) int newPort,
             @ForAll @IntRange(max = 700) int payload) {
-        var source = new End(address(ipv4, from), port);
-        var destination = new End(address(ipv4, to), newPort);
+        var source = new AddressPort(address(ipv4, from), port);
+        var destination = new AddressPort(address(ipv4, to), newPort);
         byte[] before = packet(tcp, source, destination, payload);
-        var newSource = new End(address(ipv4, newFrom), newPort);
-        var newDestination = new End(address(ipv4, newTo), port);
+        var newSource = new AddressPort(address(ipv4, newFrom), newPort);
+        var newDestination = new AddressPort(address(ipv4, newTo), port);
 
         int index = receive(before);
         rewrite(index, newSource, newDestination);
@@ -52,7 +52,7 @@ class AddressRewritePropertyTest {
     }
 
     @Property
-    void partialChecksumsStayTheSumOverThePseudoHeader(
+    void partialChecksumsStillCoverThePseudoHeader(
             @ForAll boolean ipv4,
             @ForAll boolean tcp,
             @ForAll long from,
@@ -60,9 +60,9 @@ class AddressRewritePropertyTest {
             @ForAll long newTo,
             @ForAll @IntRange(min = 1, max = 65_535) int port,
             @ForAll @IntRange(max = 700) int payload) {
-        var source = new End(address(ipv4, from), 9);
-        var destination = new End(address(ipv4, to), 80);
-        var newDestination = new End(address(ipv4, newTo), port);
+        var source = new AddressPort(address(ipv4, from), 9);
+        var destination = new AddressPort(address(ipv4, to), 80);
+        var newDestination = new AddressPort(address(ipv4, newTo), port);
         int index = receivePartial(packet(tcp, source, destination, payload));
         byte[] before = TestPackets.bytes(batch, index);
 
@@ -72,19 +72,19 @@ class AddressRewritePropertyTest {
         assertThat(TestPackets.bytes(batch, index)).isEqualTo(before);
         rewrite(index, source, newDestination);
         Segmenter.completeChecksum(batch, index);
-        TestPackets.assertChecksumsRight(batch, index);
+        TestPackets.assertChecksumsValid(batch, index);
     }
 
     @Property(tries = 200)
-    void superPacketsAreCutIntoSegmentsWithRightChecksums(
+    void gsoPacketsAreSegmentedWithValidChecksums(
             @ForAll boolean ipv4,
             @ForAll boolean tcp,
             @ForAll long newTo,
             @ForAll @IntRange(min = 2000, max = 60_000) int payload,
             @ForAll @IntRange(min = 500, max = 1400) int size) {
-        var source = new End(address(ipv4, 1), 9);
-        var destination = new End(address(ipv4, 2), 80);
-        var newDestination = new End(address(ipv4, newTo), 8080);
+        var source = new AddressPort(address(ipv4, 1), 9);
+        var destination = new AddressPort(address(ipv4, 2), 80);
+        var newDestination = new AddressPort(address(ipv4, newTo), 8080);
         int index = receivePartial(packet(tcp, source, destination, payload));
         batch.setSegmentSize(index, size);
         rewrite(index, source, newDestination);
@@ -108,17 +108,17 @@ class AddressRewritePropertyTest {
     }
 
     @Property
-    void aDamagedPacketStaysDamaged(
+    void aCorruptPacketStaysCorrupt(
             @ForAll boolean ipv4,
             @ForAll boolean tcp,
             @ForAll long newTo,
             @ForAll @IntRange(min = 1, max = 255) int flip,
             @ForAll @IntRange(max = 99) int where) {
-        var source = new End(address(ipv4, 1), 9);
-        byte[] damaged = packet(tcp, source, new End(address(ipv4, 2), 80), 100);
+        var source = new AddressPort(address(ipv4, 1), 9);
+        byte[] damaged = packet(tcp, source, new AddressPort(address(ipv4, 2), 80), 100);
         damaged[damaged.length - 1 - where] ^= (byte) flip;
         int index = receive(damaged);
-        rewrite(index, source, new End(address(ipv4, newTo), 8080));
+        rewrite(index, source, new AddressPort(address(ipv4, newTo), 8080));
         int transport = batch.transport(index);
         int bytes = batch.start(index) + batch.length(index) - transport;
         long pseudo = InternetChecksum.pseudoHeader(batch.memory(), batch.start(index), batch.protocol(index), bytes);
@@ -127,19 +127,19 @@ class AddressRewritePropertyTest {
     }
 
     @Property
-    void udpWithoutAChecksumStaysWithout(@ForAll long newTo) {
-        var source = new End(address(true, 1), 9);
-        byte[] unsummed = packet(false, source, new End(address(true, 2), 80), 100);
+    void udpWithoutAChecksumGetsNone(@ForAll long newTo) {
+        var source = new AddressPort(address(true, 1), 9);
+        byte[] unsummed = packet(false, source, new AddressPort(address(true, 2), 80), 100);
         Memory.of(unsummed).u16(Ipv4Header.LENGTH + UdpHeader.CHECKSUM, 0);
         int index = receive(unsummed);
-        rewrite(index, source, new End(address(true, newTo), 8080));
+        rewrite(index, source, new AddressPort(address(true, newTo), 8080));
         assertThat(UdpHeader.checksum(batch.memory(), batch.transport(index))).isZero();
     }
 
     @Property
-    void udpsZeroIsWrittenAsAllOnes(@ForAll long from, @ForAll long newTo) {
-        var source = new End(address(true, from), 9);
-        var destination = new End(address(true, newTo), 8080);
+    void aZeroUdpChecksumIsWrittenAsAllOnes(@ForAll long from, @ForAll long newTo) {
+        var source = new AddressPort(address(true, from), 9);
+        var destination = new AddressPort(address(true, newTo), 8080);
         // Choose a payload that makes the sum of the rewritten packet all ones.
         byte[] goal = packet(false, source, destination, 2);
         Memory view = Memory.of(goal);
@@ -150,22 +150,22 @@ class AddressRewritePropertyTest {
         view.u16(Ipv4Header.LENGTH + UdpHeader.CHECKSUM, 0xffff);
 
         int index = receive(goal);
-        TestPackets.assertChecksumsRight(batch, index);
-        rewrite(index, source, new End(address(true, 77), 53));
-        TestPackets.assertChecksumsRight(batch, index);
+        TestPackets.assertChecksumsValid(batch, index);
+        rewrite(index, source, new AddressPort(address(true, 77), 53));
+        TestPackets.assertChecksumsValid(batch, index);
         rewrite(index, source, destination);
         assertThat(UdpHeader.checksum(batch.memory(), batch.transport(index))).isEqualTo(0xffff);
     }
 
     @Property(tries = 200)
-    void whatGoesToAServiceAndComesBackIsAsItWas(
+    void aRoundTripThroughAServiceRestoresTheAddresses(
             @ForAll boolean tcp, @ForAll boolean ipv4, @ForAll @IntRange(max = 500) int payload, @ForAll int host) {
-        var bench = new Bench(1024);
-        var client = new End(ipv4 ? IpAddress.ofIpv4(0x0a10_0000 | host & 0xffff) : new IpAddress(7, host), 5);
-        var vip = new End((ipv4 ? Bench.VIP : Bench.VIP6).address(), tcp ? 80 : 53);
+        var bench = new BalancerFixture(1024);
+        var client = new AddressPort(ipv4 ? IpAddress.ofIpv4(0x0a10_0000 | host & 0xffff) : new IpAddress(7, host), 5);
+        var vip = new AddressPort((ipv4 ? BalancerFixture.VIP : BalancerFixture.VIP6).address(), tcp ? 80 : 53);
         assertThat(bench.out(tcp ? TestPackets.tcp(client, vip, TestPackets.SYN) : TestPackets.udp(client, vip, 1)))
                 .isEqualTo(REWRITTEN);
-        End backend = bench.destination();
+        AddressPort backend = bench.destination();
         byte[] answer = packet(tcp, backend, client, payload);
         assertThat(bench.in(answer)).isEqualTo(REWRITTEN);
         assertThat(bench.bytes()).isEqualTo(packet(tcp, vip, client, payload));
@@ -195,10 +195,10 @@ class AddressRewritePropertyTest {
                 InternetChecksum.pseudoHeader(batch.memory(), batch.start(index), batch.protocol(index), bytes));
     }
 
-    private void rewrite(int index, End from, End to) {
-        var packet = new Ends();
+    private void rewrite(int index, AddressPort from, AddressPort to) {
+        var packet = new FiveTuple();
         packet.read(batch, index);
-        var rewritten = new Ends();
+        var rewritten = new FiveTuple();
         rewritten.addresses.source(from.address().high(), from.address().low());
         rewritten.addresses.destination(to.address().high(), to.address().low());
         rewritten.sourcePort = from.port();
@@ -214,7 +214,7 @@ class AddressRewritePropertyTest {
         return Memory.of(bytes);
     }
 
-    private static byte[] packet(boolean tcp, End from, End to, int payload) {
+    private static byte[] packet(boolean tcp, AddressPort from, AddressPort to, int payload) {
         return tcp ? TestPackets.tcp(from, to, TestPackets.ACK, 1, 2, payload) : TestPackets.udp(from, to, payload);
     }
 

@@ -4,19 +4,19 @@ import static io.dunlin.lb.Balancer.Verdict.ANSWERED;
 import static io.dunlin.lb.Balancer.Verdict.DROPPED;
 import static io.dunlin.lb.Balancer.Verdict.PASSED;
 import static io.dunlin.lb.Balancer.Verdict.REWRITTEN;
-import static io.dunlin.lb.Bench.CLIENT;
-import static io.dunlin.lb.Bench.CLIENT6;
-import static io.dunlin.lb.Bench.TARGET;
-import static io.dunlin.lb.Bench.VIP;
-import static io.dunlin.lb.Bench.VIP6;
-import static io.dunlin.lb.Bench.VNI;
+import static io.dunlin.lb.BalancerFixture.CLIENT;
+import static io.dunlin.lb.BalancerFixture.CLIENT6;
+import static io.dunlin.lb.BalancerFixture.TARGET;
+import static io.dunlin.lb.BalancerFixture.VIP;
+import static io.dunlin.lb.BalancerFixture.VIP6;
+import static io.dunlin.lb.BalancerFixture.VNI;
 import static io.dunlin.lb.TestPackets.ACK;
 import static io.dunlin.lb.TestPackets.FIN;
 import static io.dunlin.lb.TestPackets.RST;
 import static io.dunlin.lb.TestPackets.SYN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.lb.TestPackets.End;
+import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -30,40 +30,40 @@ import org.junit.jupiter.api.Test;
 
 class BalancerTest {
     /** The VIP of a second service, which shares backends with the first. */
-    private static final End API = End.of("10.0.0.6", 80);
+    private static final AddressPort API = AddressPort.of("10.0.0.6", 80);
 
-    private final Bench bench = new Bench();
+    private final BalancerFixture bench = new BalancerFixture();
 
     @Test
-    void bringsAConnectionToABackendAndItsAnswersBackAsFromTheVip() {
+    void translatesAConnectionToABackendAndRepliesBackToTheVip() {
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, SYN))).isEqualTo(REWRITTEN);
-        End backend = bench.destination();
-        assertThat(backend).isEqualTo(Bench.backendEnd(1, TARGET));
+        AddressPort backend = bench.destination();
+        assertThat(backend).isEqualTo(BalancerFixture.backendEnd(1, TARGET));
         assertThat(bench.source()).isEqualTo(CLIENT);
-        TestPackets.assertChecksumsRight(bench.batch, 0);
+        TestPackets.assertChecksumsValid(bench.batch, 0);
 
         assertThat(bench.in(TestPackets.tcp(backend, CLIENT, SYN | ACK))).isEqualTo(REWRITTEN);
         assertThat(bench.source()).isEqualTo(VIP);
         assertThat(bench.destination()).isEqualTo(CLIENT);
-        TestPackets.assertChecksumsRight(bench.batch, 0);
+        TestPackets.assertChecksumsValid(bench.batch, 0);
     }
 
     @Test
-    void doesTheSameForIpv6() {
-        End backend = bench.connect(CLIENT6);
-        assertThat(backend).isEqualTo(End.of("fd00::11", TARGET));
+    void translatesIpv6Connections() {
+        AddressPort backend = bench.connect(CLIENT6);
+        assertThat(backend).isEqualTo(AddressPort.of("fd00::11", TARGET));
         assertThat(bench.in(TestPackets.tcp(backend, CLIENT6, ACK, 5000, 1000, 7)))
                 .isEqualTo(REWRITTEN);
         assertThat(bench.source()).isEqualTo(VIP6);
-        TestPackets.assertChecksumsRight(bench.batch, 0);
+        TestPackets.assertChecksumsValid(bench.batch, 0);
     }
 
     @Test
-    void keepsAFlowWithItsBackendWhileNewOnesGoInTurns() {
-        End first = bench.connect(CLIENT);
+    void pinsAFlowToItsBackendWhileNewFlowsRotate() {
+        AddressPort first = bench.connect(CLIENT);
         for (int n = 1; n <= 6; n++) {
-            End next = bench.connect(new End(CLIENT.address(), CLIENT.port() + n));
-            assertThat(next).isEqualTo(Bench.backendEnd(n % 3 + 1, TARGET));
+            AddressPort next = bench.connect(new AddressPort(CLIENT.address(), CLIENT.port() + n));
+            assertThat(next).isEqualTo(BalancerFixture.backendEnd(n % 3 + 1, TARGET));
         }
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1000, 5000, 100)))
                 .isEqualTo(REWRITTEN);
@@ -71,29 +71,29 @@ class BalancerTest {
     }
 
     @Test
-    void aSynThatIsSentAgainTakesNoTurn() {
+    void aRetransmittedSynDoesNotAdvanceTheRoundRobin() {
         bench.out(TestPackets.tcp(CLIENT, VIP, SYN));
-        End first = bench.destination();
+        AddressPort first = bench.destination();
         bench.out(TestPackets.tcp(CLIENT, VIP, SYN));
         assertThat(bench.destination()).isEqualTo(first);
-        bench.out(TestPackets.tcp(End.of("10.0.0.101", 1), VIP, SYN));
-        assertThat(bench.destination()).isEqualTo(Bench.backendEnd(2, TARGET));
+        bench.out(TestPackets.tcp(AddressPort.of("10.0.0.101", 1), VIP, SYN));
+        assertThat(bench.destination()).isEqualTo(BalancerFixture.backendEnd(2, TARGET));
     }
 
     @Test
-    void leavesAloneWhatIsForNoService() {
-        byte[] packet = TestPackets.tcp(CLIENT, Bench.backendEnd(1, 22), SYN);
+    void passesPacketsThatAreNotForAService() {
+        byte[] packet = TestPackets.tcp(CLIENT, BalancerFixture.backendEnd(1, 22), SYN);
         assertThat(bench.out(packet)).isEqualTo(PASSED);
         assertThat(bench.bytes()).isEqualTo(packet);
-        bench.connect(End.of("10.0.0.101", 1));
-        byte[] answer = TestPackets.tcp(Bench.backendEnd(1, 22), CLIENT, SYN | ACK);
+        bench.connect(AddressPort.of("10.0.0.101", 1));
+        byte[] answer = TestPackets.tcp(BalancerFixture.backendEnd(1, 22), CLIENT, SYN | ACK);
         assertThat(bench.in(answer)).isEqualTo(PASSED);
         assertThat(bench.bytes()).isEqualTo(answer);
     }
 
     @Test
-    void keepsNetworksApart() {
-        End backend = bench.connect(CLIENT);
+    void isolatesNetworks() {
+        AddressPort backend = bench.connect(CLIENT);
         bench.batch.clear();
         int index = TestPackets.receive(bench.batch, TestPackets.tcp(backend, CLIENT, ACK));
         assertThat(bench.balancer.inbound(bench.batch, index, VNI + 1, bench.now))
@@ -105,7 +105,7 @@ class BalancerTest {
     }
 
     @Test
-    void resetsAtOnceWhatBelongsToNoConnection() {
+    void resetsASegmentWithoutAFlow() {
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 77, 88, 5))).isEqualTo(ANSWERED);
         assertThat(bench.source()).isEqualTo(VIP);
         assertThat(bench.destination()).isEqualTo(CLIENT);
@@ -117,14 +117,14 @@ class BalancerTest {
     }
 
     @Test
-    void answersNoResetWithAReset() {
+    void neverAnswersAResetWithAReset() {
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, RST))).isEqualTo(DROPPED);
         assertThat(bench.batch.dropReason(0)).isEqualTo(DropReason.SERVICE_NO_FLOW);
     }
 
     @Test
-    void resetsASynAtOnceWhereThereIsNoBackend() {
-        bench.change(web -> web.backends(List.of(Bench.backend(1).unhealthy())));
+    void resetsASynIfThereIsNoBackend() {
+        bench.change(web -> web.backends(List.of(BalancerFixture.backend(1).unhealthy())));
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, SYN, 77, 0, 0))).isEqualTo(ANSWERED);
         assertReset(RST | ACK, 0, 78);
         assertThat(bench.counters.get(DropReason.SERVICE_UNAVAILABLE)).isEqualTo(1);
@@ -132,17 +132,17 @@ class BalancerTest {
     }
 
     @Test
-    void resetsASynAtOnceToAPortThatIsNotOffered() {
-        assertThat(bench.out(TestPackets.tcp(CLIENT, new End(VIP.address(), 81), SYN)))
+    void resetsASynToAnUnexposedPort() {
+        assertThat(bench.out(TestPackets.tcp(CLIENT, new AddressPort(VIP.address(), 81), SYN)))
                 .isEqualTo(ANSWERED);
-        assertThat(bench.out(TestPackets.tcp(CLIENT, new End(VIP.address(), 53), SYN)))
+        assertThat(bench.out(TestPackets.tcp(CLIENT, new AddressPort(VIP.address(), 53), SYN)))
                 .isEqualTo(ANSWERED);
     }
 
     @Test
-    void saysPortUnreachableAtOnceWhereThereIsNoBackend() {
+    void sendsPortUnreachableIfThereIsNoBackend() {
         bench.change(web -> web.backends(List.of()));
-        byte[] question = TestPackets.udp(CLIENT, new End(VIP.address(), 53), 30);
+        byte[] question = TestPackets.udp(CLIENT, new AddressPort(VIP.address(), 53), 30);
         assertThat(bench.out(question)).isEqualTo(ANSWERED);
         assertThat(bench.batch.protocol(0)).isEqualTo(IpProtocol.ICMP);
         Memory memory = bench.batch.memory();
@@ -152,66 +152,66 @@ class BalancerTest {
         assertThat(Ipv4Header.source(memory, bench.batch.start(0)))
                 .isEqualTo(VIP.address().lowInt());
         assertThat(memory.toArray(icmp + IcmpHeader.LENGTH, question.length)).isEqualTo(question);
-        TestPackets.assertChecksumsRight(bench.batch, 0);
+        TestPackets.assertChecksumsValid(bench.batch, 0);
 
-        assertThat(bench.out(TestPackets.udp(CLIENT6, new End(VIP6.address(), 53), 30)))
+        assertThat(bench.out(TestPackets.udp(CLIENT6, new AddressPort(VIP6.address(), 53), 30)))
                 .isEqualTo(ANSWERED);
         assertThat(IcmpHeader.type(memory, bench.batch.transport(0))).isEqualTo(IcmpHeader.V6_UNREACHABLE);
-        TestPackets.assertChecksumsRight(bench.batch, 0);
+        TestPackets.assertChecksumsValid(bench.batch, 0);
     }
 
     @Test
-    void sendsNoMoreErrorsThanItMay() {
+    void rateLimitsIcmpErrors() {
         bench.mayAnswer = false;
-        assertThat(bench.out(TestPackets.udp(CLIENT, new End(VIP.address(), 99), 30)))
+        assertThat(bench.out(TestPackets.udp(CLIENT, new AddressPort(VIP.address(), 99), 30)))
                 .isEqualTo(DROPPED);
         assertThat(bench.batch.dropReason(0)).isEqualTo(DropReason.SERVICE_UNAVAILABLE);
     }
 
     @Test
-    void saysUnreachableToAProtocolItDoesNotCarry() {
+    void sendsUnreachableForAnUnsupportedProtocol() {
         byte[] sctp = TestPackets.ip(CLIENT.address(), VIP.address(), 132, new byte[30])
                 .toArray();
         assertThat(bench.out(sctp)).isEqualTo(ANSWERED);
     }
 
     @Test
-    void carriesUdpBothWays() {
-        var dns = new End(VIP.address(), 53);
+    void translatesUdpInBothDirections() {
+        var dns = new AddressPort(VIP.address(), 53);
         assertThat(bench.out(TestPackets.udp(CLIENT, dns, 31))).isEqualTo(REWRITTEN);
-        End backend = bench.destination();
-        TestPackets.assertChecksumsRight(bench.batch, 0);
+        AddressPort backend = bench.destination();
+        TestPackets.assertChecksumsValid(bench.batch, 0);
         assertThat(bench.in(TestPackets.udp(backend, CLIENT, 100))).isEqualTo(REWRITTEN);
         assertThat(bench.source()).isEqualTo(dns);
-        TestPackets.assertChecksumsRight(bench.batch, 0);
+        TestPackets.assertChecksumsValid(bench.batch, 0);
     }
 
     @Test
-    void carriesPingsBothWays() {
-        for (End client : List.of(CLIENT, CLIENT6)) {
+    void translatesPingsInBothDirections() {
+        for (AddressPort client : List.of(CLIENT, CLIENT6)) {
             var vip = client.equals(CLIENT) ? VIP : VIP6;
             assertThat(bench.out(TestPackets.ping(client, vip, false, 99))).isEqualTo(REWRITTEN);
-            End backend = bench.destination();
+            AddressPort backend = bench.destination();
             assertThat(backend.address()).isNotEqualTo(vip.address());
-            TestPackets.assertChecksumsRight(bench.batch, 0);
+            TestPackets.assertChecksumsValid(bench.batch, 0);
             assertThat(bench.in(TestPackets.ping(backend, client, true, 99))).isEqualTo(REWRITTEN);
             assertThat(bench.source().address()).isEqualTo(vip.address());
-            TestPackets.assertChecksumsRight(bench.batch, 0);
+            TestPackets.assertChecksumsValid(bench.batch, 0);
             assertThat(bench.in(TestPackets.ping(backend, client, true, 98))).isEqualTo(PASSED);
         }
     }
 
     @Test
-    void aPortUsedAgainIsANewFlow() {
-        End first = bench.connect(CLIENT);
+    void aReusedPortStartsANewFlow() {
+        AddressPort first = bench.connect(CLIENT);
         close(CLIENT, first);
         assertThat(bench.connect(CLIENT)).isNotEqualTo(first);
         assertThat(bench.flows.size()).isEqualTo(1);
     }
 
     @Test
-    void aDirectConnectionEndsAClosedFlowThatHadItsPort() {
-        End backend = bench.connect(CLIENT);
+    void aDirectConnectionRemovesAClosedFlowWithTheSamePort() {
+        AddressPort backend = bench.connect(CLIENT);
         close(CLIENT, backend);
         byte[] syn = TestPackets.tcp(CLIENT, backend, SYN, 7000, 0, 0);
         assertThat(bench.out(syn)).isEqualTo(PASSED);
@@ -224,22 +224,22 @@ class BalancerTest {
     }
 
     @Test
-    void aClosedFlowGoesOnUntilADirectConnectionNeedsItsPort() {
-        End backend = bench.connect(CLIENT);
+    void aClosedFlowRemainsUntilADirectConnectionNeedsItsPort() {
+        AddressPort backend = bench.connect(CLIENT);
         close(CLIENT, backend);
         assertThat(bench.out(TestPackets.tcp(CLIENT, backend, ACK, 7000, 9000, 1)))
                 .isEqualTo(PASSED); // Not a SYN.
-        bench.out(TestPackets.tcp(CLIENT, Bench.backendEnd(1, 22), SYN)); // A different port.
-        bench.out(TestPackets.tcp(CLIENT, Bench.backendEnd(2, TARGET), SYN)); // A different backend.
-        bench.out(TestPackets.tcp(End.of("10.0.0.101", CLIENT.port()), backend, SYN)); // A different client.
+        bench.out(TestPackets.tcp(CLIENT, BalancerFixture.backendEnd(1, 22), SYN)); // A different port.
+        bench.out(TestPackets.tcp(CLIENT, BalancerFixture.backendEnd(2, TARGET), SYN)); // A different backend.
+        bench.out(TestPackets.tcp(AddressPort.of("10.0.0.101", CLIENT.port()), backend, SYN)); // A different client.
         assertThat(bench.in(TestPackets.tcp(backend, CLIENT, FIN | ACK, 5000, 1001, 0)))
                 .isEqualTo(REWRITTEN);
         assertThat(bench.source()).isEqualTo(VIP);
     }
 
     @Test
-    void aDirectConnectionWithThePortOfALiveOneIsRefusedAtOnce() {
-        End backend = bench.connect(CLIENT);
+    void aDirectConnectionWithThePortOfALiveFlowIsRefused() {
+        AddressPort backend = bench.connect(CLIENT);
         assertThat(bench.out(TestPackets.tcp(CLIENT, backend, SYN, 7000, 0, 0))).isEqualTo(ANSWERED);
         assertThat(bench.source()).isEqualTo(backend);
         assertThat(bench.destination()).isEqualTo(CLIENT);
@@ -252,77 +252,79 @@ class BalancerTest {
     }
 
     @Test
-    void aDirectConnectionEndsAFlowWhoseTimeIsUpBeforeTheSweepDoes() {
-        End backend = bench.connect(CLIENT);
-        bench.pass(FlowTimeouts.DEFAULT.established().plusSeconds(1));
+    void aDirectConnectionRemovesAnExpiredFlowBeforeTheSweep() {
+        AddressPort backend = bench.connect(CLIENT);
+        bench.advanceTime(FlowTimeouts.DEFAULT.established().plusSeconds(1));
         assertThat(bench.out(TestPackets.tcp(CLIENT, backend, SYN))).isEqualTo(PASSED);
         assertThat(bench.flows.size()).isZero();
     }
 
     @Test
-    void aClosedFlowOfOneServiceGivesWayToOneOfAnother() {
-        addApi(Bench.backend(1));
+    void aClosedFlowIsReplacedByAFlowOfAnotherService() {
+        addApi(BalancerFixture.backend(1));
         close(CLIENT, bench.connect(CLIENT));
-        assertThat(bench.connect(CLIENT, API)).isEqualTo(Bench.backendEnd(1, TARGET));
+        assertThat(bench.connect(CLIENT, API)).isEqualTo(BalancerFixture.backendEnd(1, TARGET));
         assertThat(bench.flows.size()).isEqualTo(1);
     }
 
     private void addApi(Backend... backends) {
-        Service api = Service.named(Bench.NETWORK, "api")
+        Service api = Service.named(BalancerFixture.NETWORK, "api")
                 .vip(API.address().toString())
                 .port(ServicePort.tcp(API.port()).to(TARGET))
                 .backends(List.of(backends));
         bench.services.setRelease(bench.services.getPlain().with(edit -> edit.putService(api)));
     }
 
-    private void close(End client, End backend) {
+    private void close(AddressPort client, AddressPort backend) {
         bench.out(TestPackets.tcp(client, VIP, FIN | ACK, 1000, 5000, 0));
         bench.in(TestPackets.tcp(backend, client, FIN | ACK, 5000, 1001, 0));
     }
 
     @Test
-    void forgetsAConnectionNoSoonerThanItsServiceSays() {
-        End backend = bench.connect(CLIENT);
-        bench.pass(Duration.ofHours(2));
+    void keepsAConnectionUntilItsServiceTimeout() {
+        AddressPort backend = bench.connect(CLIENT);
+        bench.advanceTime(Duration.ofHours(2));
         bench.sweepAll();
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1000, 5000, 1))).isEqualTo(REWRITTEN);
         assertThat(bench.destination()).isEqualTo(backend);
-        bench.pass(Duration.ofHours(2).plusMinutes(6));
+        bench.advanceTime(Duration.ofHours(2).plusMinutes(6));
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1001, 5000, 1))).isEqualTo(ANSWERED);
         assertThat(bench.flows.size()).isZero();
     }
 
     @Test
-    void anotherTimeoutOfTheServiceHoldsForFlowsThatAreThere() {
+    void aChangedTimeoutAppliesToExistingFlows() {
         bench.connect(CLIENT);
         bench.change(web -> web.timeouts(FlowTimeouts.DEFAULT.established(Duration.ofMinutes(15))));
-        bench.pass(Duration.ofMinutes(16));
+        bench.advanceTime(Duration.ofMinutes(16));
         bench.sweepAll();
         assertThat(bench.flows.size()).isZero();
     }
 
     @Test
-    void aBackendThatCallsItsOwnVipReachesItself() {
-        var self = Bench.backendEnd(1, 40_000);
+    void hairpinsATcpConnection() {
+        var self = BalancerFixture.backendEnd(1, 40_000);
         assertThat(bench.out(TestPackets.tcp(self, VIP, SYN))).isEqualTo(REWRITTEN);
         // With its own address as the source, the backend would reply to itself and bypass the node.
-        assertThat(bench.source()).isEqualTo(new End(VIP.address(), 40_000));
-        assertThat(bench.destination()).isEqualTo(Bench.backendEnd(1, TARGET));
-        TestPackets.assertChecksumsRight(bench.batch, 0);
+        assertThat(bench.source()).isEqualTo(new AddressPort(VIP.address(), 40_000));
+        assertThat(bench.destination()).isEqualTo(BalancerFixture.backendEnd(1, TARGET));
+        TestPackets.assertChecksumsValid(bench.batch, 0);
 
-        byte[] answer = TestPackets.tcp(Bench.backendEnd(1, TARGET), new End(VIP.address(), 40_000), SYN | ACK);
+        byte[] answer = TestPackets.tcp(
+                BalancerFixture.backendEnd(1, TARGET), new AddressPort(VIP.address(), 40_000), SYN | ACK);
         assertThat(bench.out(answer)).isEqualTo(REWRITTEN);
         assertThat(bench.source()).isEqualTo(VIP);
         assertThat(bench.destination()).isEqualTo(self);
-        TestPackets.assertChecksumsRight(bench.batch, 0);
+        TestPackets.assertChecksumsValid(bench.batch, 0);
     }
 
     @Test
-    void aBackendThatCallsItsOwnVipByUdpReachesItself() {
-        var self = Bench.backendEnd(1, 40_000);
-        var dns = new End(VIP.address(), 53);
+    void hairpinsAUdpFlow() {
+        var self = BalancerFixture.backendEnd(1, 40_000);
+        var dns = new AddressPort(VIP.address(), 53);
         assertThat(bench.out(TestPackets.udp(self, dns, 3))).isEqualTo(REWRITTEN);
-        assertThat(bench.out(TestPackets.udp(Bench.backendEnd(1, 53), new End(VIP.address(), 40_000), 9)))
+        assertThat(bench.out(
+                        TestPackets.udp(BalancerFixture.backendEnd(1, 53), new AddressPort(VIP.address(), 40_000), 9)))
                 .isEqualTo(REWRITTEN);
         assertThat(bench.source()).isEqualTo(dns);
         assertThat(bench.destination()).isEqualTo(self);
@@ -330,23 +332,23 @@ class BalancerTest {
     }
 
     @Test
-    void aBackendThatCallsItsOwnVipMayReachAnother() {
+    void aBackendCanReachAnotherThroughItsOwnVip() {
         bench.connect(CLIENT);
-        var caller = Bench.backendEnd(1, 40_000);
+        var caller = BalancerFixture.backendEnd(1, 40_000);
         assertThat(bench.out(TestPackets.tcp(caller, VIP, SYN))).isEqualTo(REWRITTEN);
         assertThat(bench.source()).isEqualTo(caller);
-        assertThat(bench.destination()).isEqualTo(Bench.backendEnd(2, TARGET));
+        assertThat(bench.destination()).isEqualTo(BalancerFixture.backendEnd(2, TARGET));
         // The reply of a backend on the same node arrives as an outbound packet from its device.
-        assertThat(bench.out(TestPackets.tcp(Bench.backendEnd(2, TARGET), caller, SYN | ACK)))
+        assertThat(bench.out(TestPackets.tcp(BalancerFixture.backendEnd(2, TARGET), caller, SYN | ACK)))
                 .isEqualTo(REWRITTEN);
         assertThat(bench.source()).isEqualTo(VIP);
     }
 
     @Test
-    void twoServicesThatShareABackendKeepTheirAnswersApart() {
-        addApi(Bench.backend(1), Bench.backend(2));
-        End first = bench.connect(CLIENT);
-        End second = bench.connect(CLIENT, API);
+    void repliesOfServicesThatShareABackendStayDistinct() {
+        addApi(BalancerFixture.backend(1), BalancerFixture.backend(2));
+        AddressPort first = bench.connect(CLIENT);
+        AddressPort second = bench.connect(CLIENT, API);
         // The first backend was next in turn, but its replies would have been ambiguous.
         assertThat(second).isNotEqualTo(first);
         bench.in(TestPackets.tcp(second, CLIENT, ACK));
@@ -354,15 +356,15 @@ class BalancerTest {
     }
 
     @Test
-    void refusesAFlowWhoseAnswersNobodyCouldTellApart() {
-        addApi(Bench.backend(1));
+    void refusesAFlowWhoseRepliesWouldBeAmbiguous() {
+        addApi(BalancerFixture.backend(1));
         bench.connect(CLIENT);
         assertThat(bench.out(TestPackets.tcp(CLIENT, API, SYN))).isEqualTo(ANSWERED);
         assertThat(bench.counters.get(DropReason.SERVICE_UNAVAILABLE)).isEqualTo(1);
     }
 
     @Test
-    void dropsAPartialChecksumThatIsNotWhereTheProtocolHasIt() {
+    void dropsAPartialChecksumAtTheWrongOffset() {
         bench.batch.clear();
         int index = TestPackets.receive(bench.batch, TestPackets.tcp(CLIENT, VIP, SYN));
         int tcp = bench.batch.transport(index);
@@ -372,11 +374,12 @@ class BalancerTest {
     }
 
     @Test
-    void anEndpointWithoutIpv6IsNoBackendForIpv6() {
-        bench.change(web ->
-                web.backends(List.of(Backend.of("web.1", "node-01", IpAddress.parse("10.0.0.11")), Bench.backend(2))));
+    void aBackendWithoutIpv6GetsNoIpv6Flows() {
+        bench.change(web -> web.backends(
+                List.of(Backend.of("web.1", "node-01", IpAddress.parse("10.0.0.11")), BalancerFixture.backend(2))));
         for (int n = 0; n < 4; n++) {
-            assertThat(bench.connect(new End(CLIENT6.address(), 1000 + n))).isEqualTo(End.of("fd00::12", TARGET));
+            assertThat(bench.connect(new AddressPort(CLIENT6.address(), 1000 + n)))
+                    .isEqualTo(AddressPort.of("fd00::12", TARGET));
         }
     }
 
@@ -387,6 +390,6 @@ class BalancerTest {
         assertThat(TcpHeader.sequence(memory, tcp)).isEqualTo(sequence);
         assertThat(TcpHeader.acknowledgment(memory, tcp)).isEqualTo(acknowledgment);
         assertThat(TcpHeader.headerLength(memory, tcp)).isEqualTo(TcpHeader.LENGTH);
-        TestPackets.assertChecksumsRight(bench.batch, 0);
+        TestPackets.assertChecksumsValid(bench.batch, 0);
     }
 }

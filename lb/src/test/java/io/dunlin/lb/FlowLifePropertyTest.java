@@ -2,7 +2,7 @@ package io.dunlin.lb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.lb.TestPackets.End;
+import io.dunlin.lb.TestPackets.AddressPort;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 class FlowLifePropertyTest {
     private static final FlowTimeouts TIMES = FlowTimeouts.DEFAULT;
     /** The tolerance around a timeout, because a tick is slightly longer than a millisecond. */
-    private static final Duration BLUR = Duration.ofMillis(3);
+    private static final Duration TOLERANCE = Duration.ofMillis(3);
 
-    enum Say {
+    enum SegmentKind {
         SYN(TestPackets.SYN),
         ACK(TestPackets.ACK),
         FIN(TestPackets.FIN | TestPackets.ACK),
@@ -36,21 +36,21 @@ class FlowLifePropertyTest {
 
         final int flags;
 
-        Say(int flags) {
+        SegmentKind(int flags) {
             this.flags = flags;
         }
     }
 
-    record Step(boolean byClient, Say say, int client, Duration pause, boolean sweeps) {}
+    record Step(boolean byClient, SegmentKind kind, int client, Duration pause, boolean sweeps) {}
 
     /** The model of one connection, which tracks what each side has sent. */
-    private static final class Account {
+    private static final class ConnectionModel {
         /** The first sequence number after the SYN. */
         static final int CLIENT_FIRST = 1000;
 
         static final int BACKEND_FIRST = 5000;
 
-        final End backend;
+        final AddressPort backend;
         int clientNext = CLIENT_FIRST;
         int backendNext = BACKEND_FIRST;
         boolean isInDoubt;
@@ -61,7 +61,7 @@ class FlowLifePropertyTest {
         boolean isReset;
         long lastSeen;
 
-        Account(End backend, long now) {
+        ConnectionModel(AddressPort backend, long now) {
             this.backend = backend;
             this.lastSeen = now;
         }
@@ -81,8 +81,8 @@ class FlowLifePropertyTest {
         }
 
         /** Returns the sequence number for a segment. */
-        int sequence(boolean byClient, Say say) {
-            return switch (say) {
+        int sequence(boolean byClient, SegmentKind kind) {
+            return switch (kind) {
                 case SYN -> CLIENT_FIRST - 1;
                 case SYN_ACK -> BACKEND_FIRST - 1;
                 case ACK, RST -> byClient ? clientNext : backendNext;
@@ -93,56 +93,56 @@ class FlowLifePropertyTest {
         }
 
         /** Returns the acknowledgment number for a segment, which is what validates a RST that refuses a SYN. */
-        int acknowledgment(boolean byClient, Say say) {
+        int acknowledgment(boolean byClient, SegmentKind kind) {
             int due = byClient ? backendNext : clientNext;
-            return say == Say.STRAY_RST ? 0x6000_0000 : say == Say.NEARLY_RST ? due + 9 : due;
+            return kind == SegmentKind.STRAY_RST ? 0x6000_0000 : kind == SegmentKind.NEARLY_RST ? due + 9 : due;
         }
 
-        void hear(boolean byClient, Say say, long now) {
-            if (say == Say.STRAY_RST) {
+        void record(boolean byClient, SegmentKind kind, long now) {
+            if (kind == SegmentKind.STRAY_RST) {
                 return;
             }
             lastSeen = now;
-            isInDoubt = say == Say.NEARLY_RST;
+            isInDoubt = kind == SegmentKind.NEARLY_RST;
             if (isClosed() || isInDoubt) {
                 return;
             }
-            if (say == Say.FIN) {
+            if (kind == SegmentKind.FIN) {
                 clientNext = byClient ? CLIENT_FIRST + 1 : clientNext;
                 backendNext = byClient ? backendNext : BACKEND_FIRST + 1;
-            } else if (say == Say.SYN && !isAnswered) {
+            } else if (kind == SegmentKind.SYN && !isAnswered) {
                 clientNext = CLIENT_FIRST;
-            } else if (say == Say.SYN_ACK) {
+            } else if (kind == SegmentKind.SYN_ACK) {
                 backendNext = BACKEND_FIRST;
                 clientFinished = false;
                 backendFinished = false;
             }
-            if (say == Say.RST) {
+            if (kind == SegmentKind.RST) {
                 isReset = true;
             } else if (!byClient) {
-                isAnswered |= say == Say.SYN_ACK;
-                backendFinished |= say == Say.FIN && isEstablished;
-            } else if (say == Say.ACK || say == Say.FIN) {
+                isAnswered |= kind == SegmentKind.SYN_ACK;
+                backendFinished |= kind == SegmentKind.FIN && isEstablished;
+            } else if (kind == SegmentKind.ACK || kind == SegmentKind.FIN) {
                 isEstablished |= isAnswered;
-                clientFinished |= say == Say.FIN && isEstablished;
+                clientFinished |= kind == SegmentKind.FIN && isEstablished;
             }
         }
     }
 
     @Property
-    void livesAsLongAsItsTimeoutAfterWhatWasSaid(@ForAll("steps") List<Step> steps) {
-        var bench = new Bench();
-        Map<Integer, Account> accounts = new HashMap<>();
+    void aFlowExpiresAfterTheTimeoutOfItsState(@ForAll("steps") List<Step> steps) {
+        var bench = new BalancerFixture();
+        Map<Integer, ConnectionModel> accounts = new HashMap<>();
         for (Step step : steps) {
-            bench.pass(step.pause());
+            bench.advanceTime(step.pause());
             if (accounts.values().stream().anyMatch(account -> isNearItsTimeout(account, bench.now))) {
-                bench.pass(BLUR.multipliedBy(2));
+                bench.advanceTime(TOLERANCE.multipliedBy(2));
             }
             if (step.sweeps()) {
                 bench.sweepAll();
             }
-            Account account = accounts.get(step.client());
-            var client = new End(Bench.CLIENT.address(), 1000 + step.client());
+            ConnectionModel account = accounts.get(step.client());
+            var client = new AddressPort(BalancerFixture.CLIENT.address(), 1000 + step.client());
             if (step.byClient()) {
                 client(bench, step, client, account, accounts);
             } else if (account != null) {
@@ -160,36 +160,40 @@ class FlowLifePropertyTest {
     }
 
     private static void client(
-            Bench bench, Step step, End client, @Nullable Account account, Map<Integer, Account> accounts) {
-        Account numbers = account == null ? new Account(client, bench.now) : account;
-        Balancer.Verdict verdict = bench.out(packet(client, Bench.VIP, numbers, step));
-        boolean begins = step.say() == Say.SYN;
+            BalancerFixture bench,
+            Step step,
+            AddressPort client,
+            @Nullable ConnectionModel account,
+            Map<Integer, ConnectionModel> accounts) {
+        ConnectionModel numbers = account == null ? new ConnectionModel(client, bench.now) : account;
+        Balancer.Verdict verdict = bench.out(packet(client, BalancerFixture.VIP, numbers, step));
+        boolean begins = step.kind() == SegmentKind.SYN;
         boolean lives = account != null && !isExpired(account, bench.now) && !(begins && account.isClosed());
         if (lives && account != null) {
             assertThat(verdict).isEqualTo(Balancer.Verdict.REWRITTEN);
             assertThat(bench.destination()).isEqualTo(account.backend);
-            account.hear(true, step.say(), bench.now);
+            account.record(true, step.kind(), bench.now);
         } else if (begins) {
             assertThat(verdict).isEqualTo(Balancer.Verdict.REWRITTEN);
-            accounts.put(step.client(), new Account(bench.destination(), bench.now));
+            accounts.put(step.client(), new ConnectionModel(bench.destination(), bench.now));
         } else {
             assertThat(verdict)
                     .isEqualTo(
-                            (step.say().flags & TestPackets.RST) != 0
+                            (step.kind().flags & TestPackets.RST) != 0
                                     ? Balancer.Verdict.DROPPED
                                     : Balancer.Verdict.ANSWERED);
             accounts.remove(step.client());
         }
     }
 
-    private static byte[] packet(End from, End to, Account numbers, Step step) {
+    private static byte[] packet(AddressPort from, AddressPort to, ConnectionModel numbers, Step step) {
         boolean byClient = step.byClient();
         return TestPackets.tcp(
                 from,
                 to,
-                step.say().flags,
-                numbers.sequence(byClient, step.say()),
-                numbers.acknowledgment(byClient, step.say()),
+                step.kind().flags,
+                numbers.sequence(byClient, step.kind()),
+                numbers.acknowledgment(byClient, step.kind()),
                 0);
     }
 
@@ -197,20 +201,20 @@ class FlowLifePropertyTest {
      * Sends a backend's packet, but only for a live flow, because it would revive an expired flow that has not been
      * swept yet.
      */
-    private static void backend(Bench bench, Step step, End client, Account account) {
+    private static void backend(BalancerFixture bench, Step step, AddressPort client, ConnectionModel account) {
         if (!isExpired(account, bench.now)) {
             assertThat(bench.in(packet(account.backend, client, account, step))).isEqualTo(Balancer.Verdict.REWRITTEN);
-            assertThat(bench.source()).isEqualTo(Bench.VIP);
-            account.hear(false, step.say(), bench.now);
+            assertThat(bench.source()).isEqualTo(BalancerFixture.VIP);
+            account.record(false, step.kind(), bench.now);
         }
     }
 
-    private static boolean isExpired(Account account, long now) {
+    private static boolean isExpired(ConnectionModel account, long now) {
         return now - account.lastSeen > account.timeout().toNanos();
     }
 
-    private static boolean isNearItsTimeout(Account account, long now) {
-        return Math.abs(now - account.lastSeen - account.timeout().toNanos()) <= BLUR.toNanos();
+    private static boolean isNearItsTimeout(ConnectionModel account, long now) {
+        return Math.abs(now - account.lastSeen - account.timeout().toNanos()) <= TOLERANCE.toNanos();
     }
 
     @Provide
@@ -224,13 +228,13 @@ class FlowLifePropertyTest {
                 Duration.ofMinutes(90));
         return Combinators.combine(
                         Arbitraries.of(true, false),
-                        Arbitraries.of(Say.values()),
+                        Arbitraries.of(SegmentKind.values()),
                         Arbitraries.integers().between(0, 3),
                         pauses,
                         Arbitraries.of(true, false))
                 .as(Step::new)
-                .filter(step ->
-                        !(step.byClient() && step.say() == Say.SYN_ACK || !step.byClient() && step.say() == Say.SYN))
+                .filter(step -> !(step.byClient() && step.kind() == SegmentKind.SYN_ACK
+                        || !step.byClient() && step.kind() == SegmentKind.SYN))
                 .list()
                 .ofMaxSize(60);
     }

@@ -2,7 +2,7 @@ package io.dunlin.lb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.lb.TestPackets.End;
+import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
@@ -18,19 +18,19 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class FlowMemoryTest {
     /** The initial allocation of each of the 64 shards, in bytes. */
-    private static final int FIRST_BYTES = 64 * FlowRecord.BYTES;
+    private static final int INITIAL_BYTES = 64 * FlowRecord.BYTES;
 
-    private static final int ROOM = 64 * 52;
+    private static final int CAPACITY = 64 * 52;
 
     private boolean isScarce = true;
     private boolean isHeapScarce;
     private int refusals;
 
-    private final Bench bench =
-            new Bench(new FlowTable(1 << 14, new Random(1), new FlowMemory(this::allocate, this::allocateWords)));
+    private final BalancerFixture bench = new BalancerFixture(
+            new FlowTable(1 << 14, new Random(1), new FlowMemory(this::allocate, this::allocateWords)));
 
     private Memory allocate(int bytes) {
-        if (isScarce && bytes > FIRST_BYTES) {
+        if (isScarce && bytes > INITIAL_BYTES) {
             refusals++;
             throw new OutOfMemoryError("Cannot reserve " + bytes + " bytes of direct buffer memory");
         }
@@ -46,11 +46,11 @@ class FlowMemoryTest {
     }
 
     @Test
-    void goesOnWithTheRoomItHas() {
+    void keepsWorkingAtItsCurrentCapacity() {
         connect(1, 10_000);
         assertThat(refusals).isEqualTo(1); // The other shards did not try to allocate.
         assertThat(bench.flows.memoryRefused()).isEqualTo(1);
-        assertThat(bench.flows.size()).isBetween(ROOM * 9 / 10, ROOM);
+        assertThat(bench.flows.size()).isBetween(CAPACITY * 9 / 10, CAPACITY);
         assertThat(bench.flows.evictedSettled()).isPositive();
         assertThat(counted()).isEqualTo(bench.flows.size());
     }
@@ -59,10 +59,10 @@ class FlowMemoryTest {
     void growsWhenThereIsMemoryAgain() {
         connect(1, 10_000);
         isScarce = false;
-        bench.pass(FlowMemory.PAUSE.minus(Duration.ofSeconds(1)));
+        bench.advanceTime(FlowMemory.BACKOFF.minus(Duration.ofSeconds(1)));
         connect(10_001, 11_000);
-        assertThat(bench.flows.size()).isLessThanOrEqualTo(ROOM);
-        bench.pass(Duration.ofSeconds(1));
+        assertThat(bench.flows.size()).isLessThanOrEqualTo(CAPACITY);
+        bench.advanceTime(Duration.ofSeconds(1));
         int before = bench.flows.size();
         long evicted = bench.flows.evictedSettled() + bench.flows.evictedOpening();
         connect(11_001, 16_000);
@@ -71,19 +71,21 @@ class FlowMemoryTest {
         assertThat(bench.flows.size()).isGreaterThan(before + 4900);
         assertThat(refusals).isEqualTo(1);
         for (int n = 11_001; n <= 16_000; n++) {
-            bench.out(TestPackets.tcp(client(n), Bench.VIP, TestPackets.ACK, 1000, 5000, 1));
+            bench.out(TestPackets.tcp(client(n), BalancerFixture.VIP, TestPackets.ACK, 1000, 5000, 1));
             assertThat(bench.source()).isEqualTo(client(n)); // The packet was translated, not reset by the node.
         }
     }
 
     @Test
-    void refusesTheConnectionItHasNoHeapToFindBy() {
+    void refusesAConnectionThatItCannotIndex() {
         // All flows from one client port hash to one group, so the overflow must be indexed as strays.
-        bench.services.setRelease(ServiceTable.empty("node-01").with(edit -> edit.putService(Bench.WITH_ALL_PORTS)));
+        bench.services.setRelease(
+                ServiceTable.empty("node-01").with(edit -> edit.putService(BalancerFixture.WITH_ALL_PORTS)));
         isHeapScarce = true;
         int carried = 0;
         for (int port = 1; port <= 100; port++) {
-            var verdict = bench.out(TestPackets.tcp(client(7), new End(Bench.VIP.address(), port), TestPackets.SYN));
+            var verdict = bench.out(
+                    TestPackets.tcp(client(7), new AddressPort(BalancerFixture.VIP.address(), port), TestPackets.SYN));
             assertThat(verdict).isEqualTo(carried < 30 ? Balancer.Verdict.REWRITTEN : Balancer.Verdict.ANSWERED);
             carried += verdict == Balancer.Verdict.REWRITTEN ? 1 : 0;
         }
@@ -92,21 +94,21 @@ class FlowMemoryTest {
         assertThat(bench.flows.size()).isEqualTo(carried);
         assertThat(counted()).isEqualTo(carried);
         for (int port = 1; port <= carried; port++) { // The accepted flows can still be found.
-            var end = new End(Bench.VIP.address(), port);
+            var end = new AddressPort(BalancerFixture.VIP.address(), port);
             bench.out(TestPackets.tcp(client(7), end, TestPackets.ACK, 1000, 5000, 1));
             assertThat(bench.source()).isEqualTo(client(7));
         }
         isHeapScarce = false;
         isScarce = false;
-        bench.pass(FlowMemory.PAUSE);
-        assertThat(bench.out(TestPackets.tcp(client(7), Bench.VIP, TestPackets.SYN)))
+        bench.advanceTime(FlowMemory.BACKOFF);
+        assertThat(bench.out(TestPackets.tcp(client(7), BalancerFixture.VIP, TestPackets.SYN)))
                 .isEqualTo(Balancer.Verdict.REWRITTEN);
     }
 
     private int counted() {
         int counted = 0;
         for (int n = 1; n <= 3; n++) {
-            counted += bench.services.getPlain().flows(Bench.VNI, "web", "web." + n);
+            counted += bench.services.getPlain().flows(BalancerFixture.VNI, "web", "web." + n);
         }
         return counted;
     }
@@ -118,12 +120,12 @@ class FlowMemoryTest {
     private static final int FULL = 64 * 18_224;
 
     @Test
-    void aFullTableFitsTheMemoryThatTheLauncherAllowsBesideFourWorkers() throws IOException, InterruptedException {
+    void aFullTableAndFourWorkersFitTheLaunchersMemoryLimit() throws IOException, InterruptedException {
         assertThat(full(List.of("@" + Path.of("../cli/jvm.options")))).isEqualTo(FULL + " flows, refused 0 times");
     }
 
     @Test
-    void aFullTableIsSmallerWhereTheJvmAllowsLess() throws IOException, InterruptedException {
+    void aFullTableIsSmallerUnderALowerMemoryLimit() throws IOException, InterruptedException {
         assertThat(full(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:MaxDirectMemorySize=112m")))
                 .matches("[5-9]\\d{5} flows, refused 1 times");
     }
@@ -150,7 +152,7 @@ class FlowMemoryTest {
         }
     }
 
-    private static End client(int n) {
-        return new End(IpAddress.parse("10.0.1.1"), n);
+    private static AddressPort client(int n) {
+        return new AddressPort(IpAddress.parse("10.0.1.1"), n);
     }
 }

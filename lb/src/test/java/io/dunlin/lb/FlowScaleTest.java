@@ -2,7 +2,7 @@ package io.dunlin.lb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.lb.TestPackets.End;
+import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Ipv4Header;
@@ -28,35 +28,35 @@ class FlowScaleTest {
 
     @Test
     void holdsAHundredThousandFlowsEachWithItsBackend() {
-        var bench = new Bench(1 << 17);
-        End[] backends = connect(bench, HELD);
+        var bench = new BalancerFixture(1 << 17);
+        AddressPort[] backends = connect(bench, HELD);
         assertThat(bench.flows.size()).isEqualTo(HELD);
         assertThat(bench.flows.settled()).isEqualTo(HELD);
         assertHeld(bench, backends);
         assertHeldInBatches(bench, backends);
         for (int n = 1; n <= 3; n++) {
-            assertThat(bench.services.getPlain().flows(Bench.VNI, "web", "web." + n))
+            assertThat(bench.services.getPlain().flows(BalancerFixture.VNI, "web", "web." + n))
                     .isBetween(HELD / 3, HELD / 3 + 1);
         }
     }
 
     @Test
-    void aFloodOfSynsEndsNoConnection() {
+    void aSynFloodEvictsNoConnection() {
         int settled = 1 << 14; // Enough to fill the table.
-        var bench = new Bench(settled);
-        End[] backends = connect(bench, settled);
+        var bench = new BalancerFixture(settled);
+        AddressPort[] backends = connect(bench, settled);
         int before = bench.flows.settled();
-        byte[] syn = TestPackets.tcp(client(0), Bench.VIP, TestPackets.SYN);
+        byte[] syn = TestPackets.tcp(client(0), BalancerFixture.VIP, TestPackets.SYN);
         int unharmed = 0;
         for (int n = 0; n < FLOOD; n++) {
             flood(bench, syn, n);
             if (n % BETWEEN == 0) {
-                End client = client(n / BETWEEN % settled);
-                bench.out(TestPackets.tcp(client, Bench.VIP, TestPackets.ACK, 1000, 5000, 1));
-                End backend = bench.destination();
+                AddressPort client = client(n / BETWEEN % settled);
+                bench.out(TestPackets.tcp(client, BalancerFixture.VIP, TestPackets.ACK, 1000, 5000, 1));
+                AddressPort backend = bench.destination();
                 bench.in(TestPackets.tcp(backend, client, TestPackets.ACK, 5000, 1001, 1));
                 unharmed += backend.equals(backends[n / BETWEEN % settled])
-                                && bench.source().equals(Bench.VIP)
+                                && bench.source().equals(BalancerFixture.VIP)
                         ? 1
                         : 0;
             }
@@ -68,11 +68,12 @@ class FlowScaleTest {
         assertThat(bench.flows.size()).isLessThanOrEqualTo(3 * settled / 2);
         assertHeld(bench, backends);
         // A new connection still succeeds.
-        assertThat(bench.connect(new End(IpAddress.parse("10.0.0.99"), 9))).isNotNull();
+        assertThat(bench.connect(new AddressPort(IpAddress.parse("10.0.0.99"), 9)))
+                .isNotNull();
     }
 
     /** Sends the same SYN from another client. Its checksum is not updated, because nothing here checks it. */
-    private static void flood(Bench bench, byte[] syn, int n) {
+    private static void flood(BalancerFixture bench, byte[] syn, int n) {
         bench.batch.clear();
         bench.batch.memory().put(bench.batch.nextStart(), syn);
         int index = bench.batch.append(syn.length);
@@ -81,27 +82,27 @@ class FlowScaleTest {
         Ipv4Header.setSource(memory, ip, 0x0b00_0000 + (n >>> 15));
         UdpHeader.setSourcePort(memory, ip + Ipv4Header.LENGTH, 1 + (n & 0x7fff));
         bench.batch.setTransport(index, IpProtocol.TCP, ip + Ipv4Header.LENGTH);
-        if (bench.balancer.outbound(bench.batch, index, Bench.VNI, bench.now) != Balancer.Verdict.REWRITTEN) {
+        if (bench.balancer.outbound(bench.batch, index, BalancerFixture.VNI, bench.now) != Balancer.Verdict.REWRITTEN) {
             throw new AssertionError("SYN " + n + " of the flood was not taken");
         }
     }
 
-    private static End[] connect(Bench bench, int count) {
-        var backends = new End[count];
+    private static AddressPort[] connect(BalancerFixture bench, int count) {
+        var backends = new AddressPort[count];
         for (int n = 0; n < count; n++) {
             backends[n] = bench.connect(client(n));
         }
         return backends;
     }
 
-    private static End client(int n) {
-        return new End(IpAddress.ofIpv4(0x0a01_0000 + n / 50_000), 1024 + n % 50_000);
+    private static AddressPort client(int n) {
+        return new AddressPort(IpAddress.ofIpv4(0x0a01_0000 + n / 50_000), 1024 + n % 50_000);
     }
 
-    private static void assertHeld(Bench bench, End[] backends) {
+    private static void assertHeld(BalancerFixture bench, AddressPort[] backends) {
         int kept = 0;
         for (int n = 0; n < backends.length; n++) {
-            bench.out(TestPackets.tcp(client(n), Bench.VIP, TestPackets.ACK, 1000, 5000, 1));
+            bench.out(TestPackets.tcp(client(n), BalancerFixture.VIP, TestPackets.ACK, 1000, 5000, 1));
             if (bench.destination().equals(backends[n])) {
                 kept++;
             }
@@ -110,7 +111,7 @@ class FlowScaleTest {
     }
 
     /** Checks the same flows in batches, prefetching each batch before it is processed. */
-    private static void assertHeldInBatches(Bench bench, End[] backends) {
+    private static void assertHeldInBatches(BalancerFixture bench, AddressPort[] backends) {
         int kept = 0;
         int batched = bench.batch.slots();
         for (int first = 0; first < backends.length; first += batched) {
@@ -118,11 +119,12 @@ class FlowScaleTest {
             bench.batch.clear();
             for (int i = 0; i < count; i++) {
                 TestPackets.receive(
-                        bench.batch, TestPackets.tcp(client(first + i), Bench.VIP, TestPackets.ACK, 1000, 5000, 1));
-                bench.balancer.expectOutbound(bench.batch, i, Bench.VNI);
+                        bench.batch,
+                        TestPackets.tcp(client(first + i), BalancerFixture.VIP, TestPackets.ACK, 1000, 5000, 1));
+                bench.balancer.expectOutbound(bench.batch, i, BalancerFixture.VNI);
             }
             for (int i = 0; i < count; i++) {
-                bench.balancer.outbound(bench.batch, i, Bench.VNI, bench.now);
+                bench.balancer.outbound(bench.batch, i, BalancerFixture.VNI, bench.now);
                 if (TestPackets.destination(bench.batch, i).equals(backends[first + i])) {
                     kept++;
                 }
@@ -133,22 +135,23 @@ class FlowScaleTest {
     }
 
     @Test
-    void aClientMayTalkToAThousandPortsFromOneOfItsOwn() {
-        var bench = new Bench(1 << 17);
-        bench.change(web -> Bench.WITH_ALL_PORTS);
-        var client = End.of("10.0.0.100", 40_000);
-        var backends = new End[1000];
+    void aClientCanReachAThousandPortsFromOneSourcePort() {
+        var bench = new BalancerFixture(1 << 17);
+        bench.change(web -> BalancerFixture.WITH_ALL_PORTS);
+        var client = AddressPort.of("10.0.0.100", 40_000);
+        var backends = new AddressPort[1000];
         for (int n = 0; n < backends.length; n++) {
-            backends[n] = bench.connect(client, new End(Bench.VIP.address(), 1 + n));
+            backends[n] = bench.connect(client, new AddressPort(BalancerFixture.VIP.address(), 1 + n));
         }
         for (int n = 0; n < backends.length; n++) {
-            bench.out(TestPackets.tcp(client, new End(Bench.VIP.address(), 1 + n), TestPackets.ACK, 1000, 5000, 1));
+            bench.out(TestPackets.tcp(
+                    client, new AddressPort(BalancerFixture.VIP.address(), 1 + n), TestPackets.ACK, 1000, 5000, 1));
             assertThat(bench.destination()).isEqualTo(backends[n]);
         }
     }
 
     @Test
-    void changesATableOfTenThousandServicesInAMoment() {
+    void updatesATableOfTenThousandServicesQuickly() {
         ServiceTable table = ServiceTable.empty("node-01").with(edit -> {
             for (int n = 0; n < 10_000; n++) {
                 edit.putService(service(n));

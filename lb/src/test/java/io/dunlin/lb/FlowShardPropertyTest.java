@@ -29,14 +29,14 @@ class FlowShardPropertyTest {
 
     private static final Member MEMBER = Member.create(7, 3, Backend.of("b", "n", IpAddress.parse("10.0.0.11")));
 
-    enum Act {
+    enum Action {
         OPEN,
         SETTLE,
         CLOSE,
         REMOVE
     }
 
-    record Step(Act act, int flow) {}
+    record Step(Action act, int flow) {}
 
     /** The expected state of each flow in the shard. */
     private static final class Model {
@@ -56,7 +56,7 @@ class FlowShardPropertyTest {
     private int ticks;
 
     @Property
-    void holdsWhatTheListsHold(@ForAll("steps") List<Step> steps) {
+    void matchesTheModel(@ForAll("steps") List<Step> steps) {
         clients = 40;
         maxSettled = 8;
         maxOpening = 4;
@@ -64,7 +64,7 @@ class FlowShardPropertyTest {
     }
 
     @Property(tries = 200)
-    void holdsWhatTheListsHoldWhenItGrowsAndClientsAreFew(@ForAll("manySteps") List<Step> steps) {
+    void matchesTheModelWhileGrowingWithFewClients(@ForAll("manySteps") List<Step> steps) {
         clients = 3;
         maxSettled = LARGE;
         maxOpening = 12;
@@ -76,7 +76,7 @@ class FlowShardPropertyTest {
      * settled flows.
      */
     @Property(tries = 200)
-    void holdsWhatItHasRoomForWhereItCannotGrow(@ForAll("manySteps") List<Step> steps) {
+    void matchesTheModelWhenItCannotGrow(@ForAll("manySteps") List<Step> steps) {
         clients = 3;
         maxSettled = 48;
         maxOpening = 4;
@@ -220,8 +220,11 @@ class FlowShardPropertyTest {
     }
 
     private static ListArbitrary<Step> steps(int lastFlow) {
-        Arbitrary<Act> acts = Arbitraries.frequency(
-                Tuple.of(5, Act.OPEN), Tuple.of(4, Act.SETTLE), Tuple.of(1, Act.CLOSE), Tuple.of(1, Act.REMOVE));
+        Arbitrary<Action> acts = Arbitraries.frequency(
+                Tuple.of(5, Action.OPEN),
+                Tuple.of(4, Action.SETTLE),
+                Tuple.of(1, Action.CLOSE),
+                Tuple.of(1, Action.REMOVE));
         return Combinators.combine(acts, Arbitraries.integers().between(0, lastFlow))
                 .as(Step::new)
                 .list();
@@ -229,10 +232,10 @@ class FlowShardPropertyTest {
 
     /** Checks an index that grows and shrinks, with colliding hashes, against a list. */
     @Property
-    void theIndexFindsAllOfAHashAndNoOther(@ForAll("entries") List<Integer> hashes) {
+    void theIndexFindsExactlyTheEntriesOfAHash(@ForAll("entries") List<Integer> hashes) {
         var index = new FlowIndex(new FlowMemory(Memory::allocate, long[]::new));
         for (int record = 0; record < hashes.size(); record++) {
-            index.makeRoom();
+            index.ensureCapacity();
             index.add(hashes.get(record), record);
         }
         var there = new boolean[hashes.size()];

@@ -3,17 +3,17 @@ package io.dunlin.lb;
 import static io.dunlin.lb.Balancer.Verdict.ANSWERED;
 import static io.dunlin.lb.Balancer.Verdict.PASSED;
 import static io.dunlin.lb.Balancer.Verdict.REWRITTEN;
-import static io.dunlin.lb.Bench.CLIENT;
-import static io.dunlin.lb.Bench.TARGET;
-import static io.dunlin.lb.Bench.VIP;
-import static io.dunlin.lb.Bench.VNI;
+import static io.dunlin.lb.BalancerFixture.CLIENT;
+import static io.dunlin.lb.BalancerFixture.TARGET;
+import static io.dunlin.lb.BalancerFixture.VIP;
+import static io.dunlin.lb.BalancerFixture.VNI;
 import static io.dunlin.lb.TestPackets.ACK;
 import static io.dunlin.lb.TestPackets.FIN;
 import static io.dunlin.lb.TestPackets.RST;
 import static io.dunlin.lb.TestPackets.SYN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.lb.TestPackets.End;
+import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.Vni;
@@ -26,14 +26,14 @@ import org.junit.jupiter.api.Timeout;
 /** Tests how the node removes flows: after a timeout, or when a backend fails, is removed or drains. */
 @Timeout(60)
 class FlowSweepTest {
-    private final Bench bench = new Bench();
+    private final BalancerFixture bench = new BalancerFixture();
 
     @Test
     void resetsBothSidesOfConnectionsWhoseBackendFails() {
-        End backend = bench.connect(CLIENT);
+        AddressPort backend = bench.connect(CLIENT);
         bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1000, 5000, 100));
         bench.in(TestPackets.tcp(backend, CLIENT, ACK, 5000, 1100, 300));
-        bench.change(web -> web.backend(Bench.backend(1).unhealthy()));
+        bench.change(web -> web.backend(BalancerFixture.backend(1).unhealthy()));
 
         assertThat(bench.sweepAll()).isEqualTo(2);
         assertReset(0, VIP, CLIENT, 5300, 1100);
@@ -45,12 +45,12 @@ class FlowSweepTest {
     }
 
     @Test
-    void leavesConnectionsToOtherBackendsAlone() {
+    void keepsConnectionsToOtherBackends() {
         bench.connect(CLIENT);
-        End second = bench.connect(new End(CLIENT.address(), 2));
+        AddressPort second = bench.connect(new AddressPort(CLIENT.address(), 2));
         bench.change(web -> web.withoutBackend("web.1"));
         assertThat(bench.sweepAll()).isEqualTo(2);
-        assertThat(bench.out(TestPackets.tcp(new End(CLIENT.address(), 2), VIP, ACK, 1000, 5000, 1)))
+        assertThat(bench.out(TestPackets.tcp(new AddressPort(CLIENT.address(), 2), VIP, ACK, 1000, 5000, 1)))
                 .isEqualTo(REWRITTEN);
         assertThat(bench.destination()).isEqualTo(second);
     }
@@ -58,69 +58,70 @@ class FlowSweepTest {
     @Test
     void theNextPacketToAFailedBackendIsAnsweredWithoutWaitingForTheSweep() {
         bench.connect(CLIENT);
-        bench.change(web -> web.backend(Bench.backend(1).unhealthy()));
+        bench.change(web -> web.backend(BalancerFixture.backend(1).unhealthy()));
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1000, 5000, 1))).isEqualTo(ANSWERED);
         assertThat(bench.source()).isEqualTo(VIP);
         assertThat(bench.flows.size()).isZero();
     }
 
     @Test
-    void aSynThatIsSentAgainAfterItsBackendFailedGoesToAnother() {
+    void aRetransmittedSynMovesAwayFromAFailedBackend() {
         bench.out(TestPackets.tcp(CLIENT, VIP, SYN));
-        bench.change(web -> web.backend(Bench.backend(1).unhealthy()));
+        bench.change(web -> web.backend(BalancerFixture.backend(1).unhealthy()));
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, SYN))).isEqualTo(REWRITTEN);
-        assertThat(bench.destination()).isNotEqualTo(Bench.backendEnd(1, TARGET));
+        assertThat(bench.destination()).isNotEqualTo(BalancerFixture.backendEnd(1, TARGET));
     }
 
     @Test
-    void udpFlowsOfAFailedBackendMoveAtOnce() {
-        var dns = new End(VIP.address(), 53);
+    void udpFlowsOfAFailedBackendMoveImmediately() {
+        var dns = new AddressPort(VIP.address(), 53);
         bench.out(TestPackets.udp(CLIENT, dns, 3));
-        bench.in(TestPackets.udp(Bench.backendEnd(1, 53), CLIENT, 3));
-        bench.change(web -> web.backend(Bench.backend(1).unhealthy()));
+        bench.in(TestPackets.udp(BalancerFixture.backendEnd(1, 53), CLIENT, 3));
+        bench.change(web -> web.backend(BalancerFixture.backend(1).unhealthy()));
         assertThat(bench.out(TestPackets.udp(CLIENT, dns, 3))).isEqualTo(REWRITTEN);
-        assertThat(bench.destination()).isNotEqualTo(Bench.backendEnd(1, 53));
+        assertThat(bench.destination()).isNotEqualTo(BalancerFixture.backendEnd(1, 53));
         assertThat(bench.flows.size()).isEqualTo(1);
-        assertThat(bench.in(TestPackets.udp(Bench.backendEnd(1, 53), CLIENT, 3)))
+        assertThat(bench.in(TestPackets.udp(BalancerFixture.backendEnd(1, 53), CLIENT, 3)))
                 .isEqualTo(PASSED);
     }
 
     @Test
     void aServiceThatIsRemovedResetsItsConnections() {
         bench.connect(CLIENT);
-        bench.services.setRelease(bench.services.getPlain().with(edit -> edit.removeService(Bench.NETWORK, "web")));
+        bench.services.setRelease(
+                bench.services.getPlain().with(edit -> edit.removeService(BalancerFixture.NETWORK, "web")));
         assertThat(bench.sweepAll()).isEqualTo(2);
         assertReset(0, VIP, CLIENT, 5000, 1000);
         assertThat(bench.flows.size()).isZero();
     }
 
     @Test
-    void drainsABackendToItsDeadline() {
-        End drained = bench.connect(CLIENT);
+    void drainsABackendUntilItsDeadline() {
+        AddressPort drained = bench.connect(CLIENT);
         long deadline = bench.now + Duration.ofSeconds(30).toNanos();
-        bench.change(web -> web.backend(Bench.backend(1).draining(deadline)));
+        bench.change(web -> web.backend(BalancerFixture.backend(1).draining(deadline)));
         for (int n = 1; n <= 6; n++) {
-            assertThat(bench.connect(new End(CLIENT.address(), n))).isNotEqualTo(drained);
+            assertThat(bench.connect(new AddressPort(CLIENT.address(), n))).isNotEqualTo(drained);
         }
         assertThat(bench.services.getPlain().flows(VNI, "web", "web.1")).isEqualTo(1);
-        bench.pass(Duration.ofSeconds(29));
+        bench.advanceTime(Duration.ofSeconds(29));
         assertThat(bench.sweepAll()).isZero();
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1000, 5000, 1))).isEqualTo(REWRITTEN);
         assertThat(bench.destination()).isEqualTo(drained);
 
-        bench.pass(Duration.ofSeconds(1));
+        bench.advanceTime(Duration.ofSeconds(1));
         assertThat(bench.sweepAll()).isEqualTo(2);
         assertThat(bench.services.getPlain().flows(VNI, "web", "web.1")).isZero();
         assertThat(bench.flows.size()).isEqualTo(6);
     }
 
     @Test
-    void aConnectionThatEndsByItselfIsNoLongerLeft() {
-        End drained = bench.connect(CLIENT);
-        bench.change(web -> web.backend(Bench.backend(1).draining(Long.MAX_VALUE / 2)));
+    void aConnectionThatClosesNoLongerCounts() {
+        AddressPort drained = bench.connect(CLIENT);
+        bench.change(web -> web.backend(BalancerFixture.backend(1).draining(Long.MAX_VALUE / 2)));
         bench.out(TestPackets.tcp(CLIENT, VIP, FIN | ACK, 1000, 5000, 0));
         bench.in(TestPackets.tcp(drained, CLIENT, FIN | ACK, 5000, 1001, 0));
-        bench.pass(Duration.ofSeconds(11));
+        bench.advanceTime(Duration.ofSeconds(11));
         assertThat(bench.sweepAll()).isZero();
         assertThat(bench.services.getPlain().flows(VNI, "web", "web.1")).isZero();
     }
@@ -128,26 +129,27 @@ class FlowSweepTest {
     @Test
     void aBackendThatIsAddedGetsTheNextFlows() {
         bench.connect(CLIENT);
-        bench.change(web -> web.backend(Bench.backend(4)));
-        var used = new HashSet<End>();
+        bench.change(web -> web.backend(BalancerFixture.backend(4)));
+        var used = new HashSet<AddressPort>();
         for (int n = 1; n <= 4; n++) {
-            used.add(bench.connect(new End(CLIENT.address(), n)));
+            used.add(bench.connect(new AddressPort(CLIENT.address(), n)));
         }
-        assertThat(used).contains(Bench.backendEnd(4, TARGET)).hasSize(4);
+        assertThat(used).contains(BalancerFixture.backendEnd(4, TARGET)).hasSize(4);
     }
 
     @Test
-    void forgetsEachKindOfFlowInItsTime() {
-        bench.out(TestPackets.tcp(new End(CLIENT.address(), 1), VIP, SYN)); // 30 s
-        var half = new End(CLIENT.address(), 2);
+    void expiresEachKindOfFlowAfterItsTimeout() {
+        bench.out(TestPackets.tcp(new AddressPort(CLIENT.address(), 1), VIP, SYN)); // 30 s
+        var half = new AddressPort(CLIENT.address(), 2);
         bench.connect(half);
         bench.out(TestPackets.tcp(half, VIP, FIN | ACK, 1000, 5000, 0)); // 2 h 5 min, like an established connection
-        var reset = new End(CLIENT.address(), 3);
+        var reset = new AddressPort(CLIENT.address(), 3);
         bench.connect(reset);
         bench.out(TestPackets.tcp(reset, VIP, RST, 1000, 0, 0)); // 10 s
-        bench.out(TestPackets.udp(new End(CLIENT.address(), 4), new End(VIP.address(), 53), 3)); // 5 min
+        bench.out(
+                TestPackets.udp(new AddressPort(CLIENT.address(), 4), new AddressPort(VIP.address(), 53), 3)); // 5 min
         bench.out(TestPackets.ping(CLIENT, VIP, false, 5)); // 60 s
-        bench.connect(new End(CLIENT.address(), 6)); // 2 h 5 min
+        bench.connect(new AddressPort(CLIENT.address(), 6)); // 2 h 5 min
 
         assertSizeAfter(Duration.ofMillis(9_900), 6);
         assertSizeAfter(Duration.ofMillis(200), 5);
@@ -159,14 +161,14 @@ class FlowSweepTest {
     }
 
     private void assertSizeAfter(Duration time, int size) {
-        bench.pass(time);
+        bench.advanceTime(time);
         bench.change(web -> web); // Triggers an immediate sweep.
         bench.sweepAll();
         assertThat(bench.flows.size()).isEqualTo(size);
     }
 
     @Test
-    void isDueOnceASecondAndAtOnceAfterAChange() {
+    void isDueOncePerSecondAndImmediatelyAfterAChange() {
         bench.sweepAll();
         assertThat(bench.sweep.dueNanos(bench.now)).isEqualTo(bench.now + 1_000_000_000L);
         bench.change(web -> web);
@@ -176,7 +178,7 @@ class FlowSweepTest {
     }
 
     @Test
-    void isNotDueWhenNamesOfEndpointsAloneHaveChanged() {
+    void isNotDueWhenOnlyEndpointNamesChange() {
         bench.sweepAll();
         var client = new NamedEndpoint(new Vni(VNI), "client", List.of(CLIENT.address()));
         bench.services.setRelease(bench.services.getPlain().with(edit -> edit.putEndpoint(client)));
@@ -184,11 +186,11 @@ class FlowSweepTest {
     }
 
     @Test
-    void resetsMoreFlowsThanABatchHasRoomFor() {
+    void resetsMoreFlowsThanFitInOneBatch() {
         for (int n = 1; n <= 1000; n++) {
-            bench.connect(new End(CLIENT.address(), n));
+            bench.connect(new AddressPort(CLIENT.address(), n));
         }
-        bench.change(web -> web.backend(Bench.backend(1).unhealthy()).withoutBackend("web.2"));
+        bench.change(web -> web.backend(BalancerFixture.backend(1).unhealthy()).withoutBackend("web.2"));
         int resets = 0;
         while (bench.sweep.dueNanos(bench.now) <= bench.now) {
             bench.batch.clear();
@@ -203,16 +205,16 @@ class FlowSweepTest {
      * sweep pauses in the middle of them.
      */
     @Test
-    void missesNoFlowOfAPartThatGrowsWhileItIsLookedAt() {
+    void missesNoFlowOfAShardThatGrowsDuringTheSweep() {
         for (int port = 1; port <= 40; port++) {
-            var node = new Bench();
-            var client = new End(CLIENT.address(), port);
-            node.change(web -> Bench.WITH_ALL_PORTS);
+            var node = new BalancerFixture();
+            var client = new AddressPort(CLIENT.address(), port);
+            node.change(web -> BalancerFixture.WITH_ALL_PORTS);
             connect(node, client, 1, 45);
             node.change(web -> web.withoutBackend("web.1")
                     .withoutBackend("web.2")
                     .withoutBackend("web.3")
-                    .backend(Bench.backend(4)));
+                    .backend(BalancerFixture.backend(4)));
             while (node.batch.count() == 0) {
                 node.sweep.run(node.batch, node.now);
             }
@@ -227,14 +229,14 @@ class FlowSweepTest {
         }
     }
 
-    private static void connect(Bench node, End client, int firstPort, int lastPort) {
+    private static void connect(BalancerFixture node, AddressPort client, int firstPort, int lastPort) {
         for (int port = firstPort; port <= lastPort; port++) {
-            node.connect(client, new End(VIP.address(), port));
+            node.connect(client, new AddressPort(VIP.address(), port));
         }
         node.batch.clear();
     }
 
-    private void assertReset(int index, End from, End to, int sequence, int acknowledgment) {
+    private void assertReset(int index, AddressPort from, AddressPort to, int sequence, int acknowledgment) {
         assertThat(TestPackets.source(bench.batch, index)).isEqualTo(from);
         assertThat(TestPackets.destination(bench.batch, index)).isEqualTo(to);
         Memory memory = bench.batch.memory();
@@ -242,6 +244,6 @@ class FlowSweepTest {
         assertThat(TcpHeader.flags(memory, tcp)).isEqualTo(RST | ACK);
         assertThat(TcpHeader.sequence(memory, tcp)).isEqualTo(sequence);
         assertThat(TcpHeader.acknowledgment(memory, tcp)).isEqualTo(acknowledgment);
-        TestPackets.assertChecksumsRight(bench.batch, index);
+        TestPackets.assertChecksumsValid(bench.batch, index);
     }
 }

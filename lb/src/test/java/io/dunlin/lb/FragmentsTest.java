@@ -3,13 +3,13 @@ package io.dunlin.lb;
 import static io.dunlin.lb.Balancer.Verdict.DROPPED;
 import static io.dunlin.lb.Balancer.Verdict.PASSED;
 import static io.dunlin.lb.Balancer.Verdict.REWRITTEN;
-import static io.dunlin.lb.Bench.CLIENT;
-import static io.dunlin.lb.Bench.CLIENT6;
-import static io.dunlin.lb.Bench.VIP;
-import static io.dunlin.lb.Bench.VIP6;
+import static io.dunlin.lb.BalancerFixture.CLIENT;
+import static io.dunlin.lb.BalancerFixture.CLIENT6;
+import static io.dunlin.lb.BalancerFixture.VIP;
+import static io.dunlin.lb.BalancerFixture.VIP6;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.lb.TestPackets.End;
+import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.InternetChecksum;
@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the translation of 1,008-byte datagrams that are split into fragments of 808 and 200 bytes. */
 class FragmentsTest {
-    private static final End DNS = new End(VIP.address(), 53);
-    private static final End DNS6 = new End(VIP6.address(), 53);
+    private static final AddressPort DNS = new AddressPort(VIP.address(), 53);
+    private static final AddressPort DNS6 = new AddressPort(VIP6.address(), 53);
     private static final int CUT = 808;
 
-    private final Bench bench = new Bench();
+    private final BalancerFixture bench = new BalancerFixture();
 
     @Test
     void laterFragmentsFollowTheFirst() {
@@ -41,15 +41,16 @@ class FragmentsTest {
         assertThat(Ipv4Header.isChecksumRight(Memory.of(second), 0, Ipv4Header.LENGTH))
                 .isTrue();
         assertThat(reassembled(first, second, Ipv4Header.LENGTH))
-                .isEqualTo(transport(TestPackets.udp(CLIENT, Bench.backendEnd(1, 53), 1000), Ipv4Header.LENGTH));
+                .isEqualTo(
+                        transport(TestPackets.udp(CLIENT, BalancerFixture.backendEnd(1, 53), 1000), Ipv4Header.LENGTH));
         assertThat(Memory.of(second).i32(Ipv4Header.DESTINATION))
-                .isEqualTo(Bench.backendEnd(1, 53).address().lowInt());
+                .isEqualTo(BalancerFixture.backendEnd(1, 53).address().lowInt());
     }
 
     @Test
-    void answersInFragmentsComeBackAsFromTheVip() {
+    void fragmentedRepliesComeFromTheVip() {
         bench.out(TestPackets.udp(CLIENT, DNS, 30));
-        End backend = bench.destination();
+        AddressPort backend = bench.destination();
         byte[] whole = TestPackets.udp(backend, CLIENT, 1000);
         assertThat(bench.in(fragment(whole, 9, true))).isEqualTo(REWRITTEN);
         byte[] first = bench.bytes();
@@ -61,13 +62,13 @@ class FragmentsTest {
     }
 
     @Test
-    void doesTheSameForIpv6() {
+    void translatesIpv6Fragments() {
         byte[] whole = TestPackets.udp(CLIENT6, DNS6, 1000);
         assertThat(bench.out(fragment6(whole, 7, true))).isEqualTo(REWRITTEN);
         byte[] first = bench.bytes();
         assertThat(bench.out(fragment6(whole, 7, false))).isEqualTo(REWRITTEN);
         int header = Ipv6Header.LENGTH + Ipv6Extension.LENGTH;
-        var backend = End.of("fd00::11", 53);
+        var backend = AddressPort.of("fd00::11", 53);
         assertThat(reassembled(first, bench.bytes(), header))
                 .isEqualTo(transport(TestPackets.udp(CLIENT6, backend, 1000), Ipv6Header.LENGTH));
         assertThat(Ipv6Header.destinationLow(Memory.of(bench.bytes()), 0))
@@ -86,13 +87,14 @@ class FragmentsTest {
         assertThat(bench.balancer.isHeld()).isFalse();
         byte[] first = bench.bytes();
         assertThat(reassembled(first, released(REWRITTEN), Ipv4Header.LENGTH))
-                .isEqualTo(transport(TestPackets.udp(CLIENT, Bench.backendEnd(1, 53), 1000), Ipv4Header.LENGTH));
+                .isEqualTo(
+                        transport(TestPackets.udp(CLIENT, BalancerFixture.backendEnd(1, 53), 1000), Ipv4Header.LENGTH));
         bench.out(fragment(whole, 7, true));
         assertThat(bench.batch.count()).as("it came once").isEqualTo(1);
     }
 
     @Test
-    void aFragmentOfAnAnswerWaitsForTheFirstAndNeverShowsTheBackend() {
+    void aReplyFragmentWaitsForTheFirstAndNeverExposesTheBackend() {
         bench.out(TestPackets.udp(CLIENT, DNS, 30));
         byte[] whole = TestPackets.udp(bench.destination(), CLIENT, 1000);
         assertThat(bench.in(fragment(whole, 9, false))).isEqualTo(DROPPED);
@@ -107,25 +109,25 @@ class FragmentsTest {
     private byte[] released(Balancer.Verdict expected) {
         assertThat(bench.batch.count()).isEqualTo(2);
         IpCheck.check(bench.batch, 1);
-        assertThat(bench.balancer.outbound(bench.batch, 1, Bench.VNI, bench.now))
+        assertThat(bench.balancer.outbound(bench.batch, 1, BalancerFixture.VNI, bench.now))
                 .isEqualTo(expected);
         return TestPackets.bytes(bench.batch, 1);
     }
 
     @Test
-    void whatWaitsTooLongIsForgotten() {
+    void aHeldFragmentExpires() {
         byte[] whole = TestPackets.udp(CLIENT, DNS, 1000);
         bench.out(fragment(whole, 7, false));
-        bench.pass(Duration.ofSeconds(61));
+        bench.advanceTime(Duration.ofSeconds(61));
         bench.out(fragment(whole, 7, true));
         assertThat(bench.batch.count()).isEqualTo(1);
-        bench.pass(Duration.ofSeconds(61));
+        bench.advanceTime(Duration.ofSeconds(61));
         bench.out(fragment(whole, 7, false));
         assertThat(bench.balancer.isHeld()).as("so is what the first left").isTrue();
     }
 
     @Test
-    void theOldestOfTooManyThatWaitHasToGo() {
+    void evictsTheOldestHeldFragment() {
         byte[] whole = TestPackets.udp(CLIENT, DNS, 1000);
         for (int id = 1; id <= 17; id++) {
             bench.out(fragment(whole, id, false));
@@ -138,9 +140,9 @@ class FragmentsTest {
     }
 
     @Test
-    void leavesFragmentsOfOthersAlone() {
+    void passesUnrelatedFragments() {
         bench.out(fragment(TestPackets.udp(CLIENT, DNS, 1000), 7, true));
-        byte[] foreign = fragment(TestPackets.udp(Bench.backendEnd(2, 9), CLIENT, 1000), 7, false);
+        byte[] foreign = fragment(TestPackets.udp(BalancerFixture.backendEnd(2, 9), CLIENT, 1000), 7, false);
         assertThat(bench.in(foreign)).isEqualTo(PASSED);
         assertThat(bench.bytes()).isEqualTo(foreign);
     }
@@ -150,9 +152,9 @@ class FragmentsTest {
      * first one arrives.
      */
     @Test
-    void whatElseABackendSendsStaysAsItIs() {
+    void passesOtherTrafficOfABackendUnchanged() {
         bench.out(TestPackets.udp(CLIENT, DNS, 30));
-        byte[] whole = TestPackets.udp(Bench.backendEnd(1, 9), CLIENT, 1000);
+        byte[] whole = TestPackets.udp(BalancerFixture.backendEnd(1, 9), CLIENT, 1000);
         assertThat(bench.in(fragment(whole, 7, false))).isEqualTo(DROPPED);
         byte[] first = fragment(whole, 7, true);
         assertThat(bench.in(first)).isEqualTo(PASSED);
@@ -162,10 +164,10 @@ class FragmentsTest {
     }
 
     @Test
-    void remembersTheYoungestOfTooMany() {
+    void keepsTheNewestTranslationsWhenFull() {
         byte[] last = {};
         for (int id = 1; id <= 5000; id++) {
-            last = TestPackets.udp(new End(IpAddress.ofIpv4(0x0a10_0000 + id), 5), DNS, 1000);
+            last = TestPackets.udp(new AddressPort(IpAddress.ofIpv4(0x0a10_0000 + id), 5), DNS, 1000);
             bench.out(fragment(last, id, true));
             bench.now++;
         }

@@ -3,7 +3,7 @@ package io.dunlin.lb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.dunlin.lb.TestPackets.End;
+import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.InternetChecksum;
@@ -23,15 +23,15 @@ class QuotedPacketFuzzTest {
         if (data.length < 2 || data.length > MOST) {
             return;
         }
-        var bench = new Bench(1024);
-        bench.connect(Bench.CLIENT);
-        bench.connect(Bench.CLIENT6);
-        bench.out(TestPackets.udp(Bench.CLIENT, new End(Bench.VIP.address(), 53), 5));
-        bench.out(TestPackets.ping(Bench.CLIENT6, Bench.VIP6, false, 5));
+        var bench = new BalancerFixture(1024);
+        bench.connect(BalancerFixture.CLIENT);
+        bench.connect(BalancerFixture.CLIENT6);
+        bench.out(TestPackets.udp(BalancerFixture.CLIENT, new AddressPort(BalancerFixture.VIP.address(), 53), 5));
+        bench.out(TestPackets.ping(BalancerFixture.CLIENT6, BalancerFixture.VIP6, false, 5));
         byte[] quote = Arrays.copyOfRange(data, 1, data.length);
         boolean ipv4 = (data[0] & 1) == 0;
-        End client = ipv4 ? Bench.CLIENT : Bench.CLIENT6;
-        End vip = ipv4 ? Bench.VIP : Bench.VIP6;
+        AddressPort client = ipv4 ? BalancerFixture.CLIENT : BalancerFixture.CLIENT6;
+        AddressPort vip = ipv4 ? BalancerFixture.VIP : BalancerFixture.VIP6;
 
         byte[] inbound = TestPackets.tooBig(vip.address(), client.address(), quote, 1300);
         check(bench, inbound, bench.in(inbound));
@@ -41,18 +41,18 @@ class QuotedPacketFuzzTest {
         bench.batch.close();
     }
 
-    private static void check(Bench bench, byte[] error, Balancer.Verdict verdict) {
+    private static void check(BalancerFixture bench, byte[] error, Balancer.Verdict verdict) {
         if (verdict == Balancer.Verdict.PASSED) {
             assertThat(bench.bytes()).isEqualTo(error);
         } else if (verdict == Balancer.Verdict.REWRITTEN) {
-            TestPackets.assertChecksumsRight(bench.batch, 0);
+            TestPackets.assertChecksumsValid(bench.batch, 0);
             assertThat(bench.batch.length(0)).isEqualTo(error.length);
         } else {
             assertThat(bench.batch.isDropped(0)).isTrue();
         }
     }
 
-    private static void whole(Bench bench, byte[] packet) {
+    private static void whole(BalancerFixture bench, byte[] packet) {
         PacketBatch batch = bench.batch;
         batch.clear();
         batch.memory().put(batch.nextStart(), packet);
@@ -62,7 +62,7 @@ class QuotedPacketFuzzTest {
             return;
         }
         boolean right = isRight(batch, index);
-        Balancer.Verdict verdict = bench.balancer.outbound(batch, index, Bench.VNI, bench.now);
+        Balancer.Verdict verdict = bench.balancer.outbound(batch, index, BalancerFixture.VNI, bench.now);
         assertThat(batch.isDropped(index)).isEqualTo(verdict == Balancer.Verdict.DROPPED);
         if (verdict == Balancer.Verdict.REWRITTEN && batch.transport(index) != PacketBatch.NO_TRANSPORT) {
             assertThat(isRight(batch, index)).isEqualTo(right);

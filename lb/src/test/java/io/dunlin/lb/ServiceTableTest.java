@@ -33,7 +33,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void keepsNetworksApart() {
+    void isolatesNetworks() {
         assertThat(table.service(4097, "web")).isNull();
         assertThat(table.serviceAt(4097, VIP.high(), VIP.low())).isNull();
         ServiceTable both =
@@ -45,7 +45,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void leavesTheTableItCameFromAsItWas() {
+    void anEditLeavesTheOriginalTableUnchanged() {
         ServiceTable without = table.with(edit -> edit.removeService(BACK, "web"));
         assertThat(without.service(4096, "web")).isNull();
         assertThat(without.serviceAt(4096, VIP.high(), VIP.low())).isNull();
@@ -53,7 +53,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void forgetsTheVipThatAServiceNoLongerHas() {
+    void removesAVipThatAServiceNoLongerHas() {
         Service moved = Service.named(BACK, "web").vip("10.0.0.6");
         ServiceTable changed = table.with(edit -> edit.putService(moved));
         assertThat(changed.serviceAt(4096, VIP.high(), VIP.low())).isNull();
@@ -61,7 +61,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void refusesAVipThatIsAnothers() {
+    void rejectsAVipOfAnotherService() {
         assertThatThrownBy(() -> table.with(
                         edit -> edit.putService(Service.named(BACK, "db").vip("10.0.0.5"))))
                 .hasMessage("VIP 10.0.0.5 of service \"db\" is already used by service \"Web\": choose another VIP");
@@ -81,7 +81,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void keepsNumberAndFlowCountOfABackendThatChanges() {
+    void keepsTheIdAndFlowCountOfAChangedBackend() {
         Member before = member(table, "web.1");
         before.flows().set(3);
         ServiceTable changed = table.with(edit -> edit.putService(WEB.backend(
@@ -94,7 +94,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void givesABackendWithAnotherAddressAnotherNumber() {
+    void assignsANewIdWhenABackendsAddressChanges() {
         Member before = member(table, "web.2");
         ServiceTable changed = table.with(
                 edit -> edit.putService(WEB.backend(Backend.of("web.2", "node-02", IpAddress.parse("10.0.0.99")))));
@@ -102,11 +102,12 @@ class ServiceTableTest {
     }
 
     @Test
-    void remembersOneThatLeftUntilItsFlowsHaveEnded() {
+    void retainsARemovedBackendUntilItsFlowsAreGone() {
         Member before = member(table, "web.1");
         before.flows().set(1);
         ServiceTable without = table.with(edit -> edit.removeService(BACK, "web"));
-        assertThat(Objects.requireNonNull(without.member(before.id())).isGone()).isTrue();
+        assertThat(Objects.requireNonNull(without.member(before.id())).isRemoved())
+                .isTrue();
         assertThat(without.virtualService(before.serviceId())).isNotNull();
         before.flows().set(0);
         ServiceTable later = without.with(edit -> {});
@@ -115,7 +116,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void forgetsAtOnceOneThatLeftWithoutFlows() {
+    void discardsARemovedBackendWithoutFlows() {
         Member before = member(table, "web.2");
         ServiceTable without = table.with(edit -> edit.putService(WEB.withoutBackend("web.2")));
         assertThat(without.member(before.id())).isNull();
@@ -138,7 +139,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void anEndpointThatLeavesTakesNobodyElsesAddressWithIt() {
+    void removingAnEndpointKeepsAReassignedAddress() {
         var address = IpAddress.parse("10.0.0.11");
         var heir = new NamedEndpoint(BACK, "heir", List.of(address));
         ServiceTable named = table.with(edit -> {
@@ -150,7 +151,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void refusesWhatCannotBe() {
+    void rejectsInvalidDefinitions() {
         assertThatThrownBy(() -> Service.named(BACK, "a b"))
                 .hasMessageContaining("invalid service name \"a b\": expected");
         assertThatThrownBy(() -> WEB.vip("10.0.0.7")).hasMessageContaining("at most one of each IP version");

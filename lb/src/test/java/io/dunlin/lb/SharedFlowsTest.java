@@ -3,7 +3,7 @@ package io.dunlin.lb;
 import static io.dunlin.lb.Balancer.Verdict.REWRITTEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.lb.TestPackets.End;
+import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +21,8 @@ class SharedFlowsTest {
     private static final int FLOWS = 10_000; // Enough flows to enable prefetching.
 
     @Test
-    void whatOneWorkerOpensAnotherAnswersWhateverChangesMeanwhile() throws Exception {
-        var node = new Bench();
+    void flowsAreSharedBetweenWorkersDuringConcurrentChanges() throws Exception {
+        var node = new BalancerFixture();
         var isDone = new AtomicBoolean();
         try (var threads = Executors.newFixedThreadPool(WORKERS + 2)) {
             var sweeper = threads.submit(() -> sweep(node, isDone));
@@ -48,25 +48,25 @@ class SharedFlowsTest {
         assertThat(node.flows.size()).isEqualTo(WORKERS * FLOWS);
         int counted = 0;
         for (int n = 1; n <= 4; n++) {
-            counted += node.services.getPlain().flows(Bench.VNI, "web", "web." + n);
+            counted += node.services.getPlain().flows(BalancerFixture.VNI, "web", "web." + n);
         }
         assertThat(counted).isEqualTo(WORKERS * FLOWS);
     }
 
     /** Opens flows on one worker and processes their replies on another. */
-    private static int open(Bench node, int number) {
-        var out = new Bench(node);
-        var in = new Bench(node);
+    private static int open(BalancerFixture node, int number) {
+        var out = new BalancerFixture(node);
+        var in = new BalancerFixture(node);
         int opened = 0;
         for (int n = 0; n < FLOWS; n++) {
-            var client = new End(IpAddress.ofIpv4(0x0a01_0000 + number), 1024 + n);
-            assertThat(out.expectedOut(TestPackets.tcp(client, Bench.VIP, TestPackets.SYN)))
+            var client = new AddressPort(IpAddress.ofIpv4(0x0a01_0000 + number), 1024 + n);
+            assertThat(out.expectedOut(TestPackets.tcp(client, BalancerFixture.VIP, TestPackets.SYN)))
                     .isEqualTo(REWRITTEN);
-            End backend = out.destination();
+            AddressPort backend = out.destination();
             assertThat(in.expectedIn(TestPackets.tcp(backend, client, TestPackets.SYN | TestPackets.ACK)))
                     .isEqualTo(REWRITTEN);
-            assertThat(in.source()).isEqualTo(Bench.VIP);
-            assertThat(out.expectedOut(TestPackets.tcp(client, Bench.VIP, TestPackets.ACK)))
+            assertThat(in.source()).isEqualTo(BalancerFixture.VIP);
+            assertThat(out.expectedOut(TestPackets.tcp(client, BalancerFixture.VIP, TestPackets.ACK)))
                     .isEqualTo(REWRITTEN);
             assertThat(out.destination()).isEqualTo(backend);
             opened++;
@@ -76,7 +76,7 @@ class SharedFlowsTest {
         return opened;
     }
 
-    private static int sweep(Bench node, AtomicBoolean isDone) {
+    private static int sweep(BalancerFixture node, AtomicBoolean isDone) {
         int resets = 0;
         while (!isDone.get()) {
             node.batch.clear();
@@ -85,12 +85,12 @@ class SharedFlowsTest {
         return resets;
     }
 
-    private static int change(Bench node, AtomicBoolean isDone) {
+    private static int change(BalancerFixture node, AtomicBoolean isDone) {
         int changes = 0;
         List<Integer> weights = List.of(1, 3, 2);
         while (!isDone.get() || changes == 0) {
             int weight = weights.get(changes++ % weights.size());
-            node.change(web -> web.backend(Bench.backend(4).weight(weight)));
+            node.change(web -> web.backend(BalancerFixture.backend(4).weight(weight)));
         }
         return changes;
     }

@@ -1,10 +1,10 @@
 package io.dunlin.lb;
 
-import static io.dunlin.lb.Bench.VIP;
+import static io.dunlin.lb.BalancerFixture.VIP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.lb.TestPackets.End;
+import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class StrategyTest {
-    private final Bench bench = new Bench();
+    private final BalancerFixture bench = new BalancerFixture();
 
     @Test
-    void wordsAreReadAsTheyAreWritten() {
+    void namesRoundTripThroughParse() {
         assertThat(Strategy.values())
                 .allSatisfy(each -> assertThat(Strategy.parse(each.text())).isEqualTo(each));
         assertThat(Service.Mode.values())
@@ -48,7 +48,7 @@ class StrategyTest {
     }
 
     @Test
-    void isAsFairWhenFlowsComeOnSeveralWorkersFromSeveralEndpoints() throws Exception {
+    void staysFairAcrossWorkersAndEndpoints() throws Exception {
         int workers = 4;
         try (var threads = Executors.newFixedThreadPool(workers)) {
             var tasks = new ArrayList<Callable<Integer>>();
@@ -81,7 +81,7 @@ class StrategyTest {
                 batch.memory().put(batch.nextStart(), syn);
                 int index = batch.append(syn.length);
                 IpCheck.check(batch, index);
-                if (balancer.outbound(batch, index, Bench.VNI, bench.now) == Balancer.Verdict.REWRITTEN) {
+                if (balancer.outbound(batch, index, BalancerFixture.VNI, bench.now) == Balancer.Verdict.REWRITTEN) {
                     rewritten++;
                 }
             }
@@ -90,31 +90,31 @@ class StrategyTest {
     }
 
     @Test
-    void isAsFairWhenFlowsBeginWithSuperPackets() {
-        var dns = new End(VIP.address(), 53);
+    void staysFairWhenFlowsStartWithGsoPackets() {
+        var dns = new AddressPort(VIP.address(), 53);
         for (int n = 0; n < 300; n++) {
             bench.batch.clear();
             int index = TestPackets.receive(bench.batch, TestPackets.udp(client(n), dns, 5000));
             bench.batch.setSegmentSize(index, 1000);
-            bench.balancer.outbound(bench.batch, index, Bench.VNI, bench.now);
+            bench.balancer.outbound(bench.batch, index, BalancerFixture.VNI, bench.now);
         }
         assertFlows(100, 100, 100);
     }
 
     @Test
-    void turnsGoOnWhereTheyWereWhenSomethingElseChanges() {
+    void keepsTheRoundRobinPositionAcrossChanges() {
         assertThat(next(0)).isEqualTo(1);
         bench.change(web -> web.timeouts(FlowTimeouts.DEFAULT));
         assertThat(next(1)).isEqualTo(2);
-        bench.change(web -> web.backend(Bench.backend(2).weight(1)));
+        bench.change(web -> web.backend(BalancerFixture.backend(2).weight(1)));
         assertThat(next(2)).isEqualTo(3);
     }
 
     @Test
     void spreadsTheTurnsOfAHeavyBackend() {
-        bench.change(web -> web.backend(Bench.backend(1).weight(10))
-                .backend(Bench.backend(2).weight(4))
-                .backend(Bench.backend(3).weight(2)));
+        bench.change(web -> web.backend(BalancerFixture.backend(1).weight(10))
+                .backend(BalancerFixture.backend(2).weight(4))
+                .backend(BalancerFixture.backend(3).weight(2)));
         var turns = new ArrayList<Integer>();
         for (int n = 0; n < 16; n++) {
             turns.add(next(n));
@@ -124,12 +124,12 @@ class StrategyTest {
     }
 
     @Test
-    void leastFlowsFillsUpWhoHasFew() {
+    void leastFlowsPrefersTheLeastLoadedBackend() {
         bench.change(web -> web.withoutBackend("web.3"));
         for (int n = 0; n < 100; n++) {
             next(n);
         }
-        bench.change(web -> web.strategy(Strategy.LEAST_FLOWS).backend(Bench.backend(3)));
+        bench.change(web -> web.strategy(Strategy.LEAST_FLOWS).backend(BalancerFixture.backend(3)));
         for (int n = 100; n < 150; n++) {
             assertThat(next(n)).isEqualTo(3);
         }
@@ -141,8 +141,8 @@ class StrategyTest {
 
     @Test
     void leastFlowsHonoursWeights() {
-        bench.change(web ->
-                web.strategy(Strategy.LEAST_FLOWS).backend(Bench.backend(1).weight(2)));
+        bench.change(web -> web.strategy(Strategy.LEAST_FLOWS)
+                .backend(BalancerFixture.backend(1).weight(2)));
         for (int n = 0; n < 400; n++) {
             next(n);
         }
@@ -171,19 +171,19 @@ class StrategyTest {
 
     @Test
     void hashesByWeight() {
-        bench.change(web ->
-                web.strategy(Strategy.CLIENT_HASH).backend(Bench.backend(3).weight(4)));
+        bench.change(web -> web.strategy(Strategy.CLIENT_HASH)
+                .backend(BalancerFixture.backend(3).weight(4)));
         long heavy = backendsOfClients(0).values().stream().filter(b -> b == 3).count();
         assertThat(heavy).isBetween(1900L, 2100L); // 4 of 6 of 3,000
     }
 
     @Test
-    void staysOnTheNodeIfAskedToAndPossible() {
+    void prefersALocalBackendIfConfigured() {
         bench.change(Service::preferLocal);
         for (int n = 0; n < 5; n++) {
             assertThat(next(n)).isEqualTo(1);
         }
-        bench.change(web -> web.backend(Bench.backend(1).unhealthy()));
+        bench.change(web -> web.backend(BalancerFixture.backend(1).unhealthy()));
         assertThat(List.of(next(5), next(6))).containsExactlyInAnyOrder(2, 3);
     }
 
@@ -191,7 +191,7 @@ class StrategyTest {
         var backends = new HashMap<Integer, Integer>();
         for (int client = 0; client < 3000; client++) {
             var address = IpAddress.ofIpv4(0x0a01_0000 + client);
-            bench.out(TestPackets.tcp(new End(address, 1000 + port), VIP, TestPackets.SYN));
+            bench.out(TestPackets.tcp(new AddressPort(address, 1000 + port), VIP, TestPackets.SYN));
             backends.put(client, numberOf(bench.destination()));
         }
         return backends;
@@ -202,17 +202,17 @@ class StrategyTest {
         return numberOf(bench.destination());
     }
 
-    private static int numberOf(End backend) {
+    private static int numberOf(AddressPort backend) {
         return (backend.address().lowInt() & 0xff) - 10; // 10.0.0.11 and so on
     }
 
-    private static End client(int n) {
-        return new End(IpAddress.ofIpv4(0x0a01_0000 + n % 7), 1024 + n);
+    private static AddressPort client(int n) {
+        return new AddressPort(IpAddress.ofIpv4(0x0a01_0000 + n % 7), 1024 + n);
     }
 
     private void assertFlows(int... counts) {
         for (int n = 1; n <= counts.length; n++) {
-            assertThat(bench.services.getPlain().flows(Bench.VNI, "web", "web." + n))
+            assertThat(bench.services.getPlain().flows(BalancerFixture.VNI, "web", "web." + n))
                     .isEqualTo(counts[n - 1]);
         }
     }

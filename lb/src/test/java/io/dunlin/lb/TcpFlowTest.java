@@ -2,15 +2,15 @@ package io.dunlin.lb;
 
 import static io.dunlin.lb.Balancer.Verdict.ANSWERED;
 import static io.dunlin.lb.Balancer.Verdict.REWRITTEN;
-import static io.dunlin.lb.Bench.CLIENT;
-import static io.dunlin.lb.Bench.VIP;
+import static io.dunlin.lb.BalancerFixture.CLIENT;
+import static io.dunlin.lb.BalancerFixture.VIP;
 import static io.dunlin.lb.TestPackets.ACK;
 import static io.dunlin.lb.TestPackets.FIN;
 import static io.dunlin.lb.TestPackets.RST;
 import static io.dunlin.lb.TestPackets.SYN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.lb.TestPackets.End;
+import io.dunlin.lb.TestPackets.AddressPort;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -18,77 +18,77 @@ import org.junit.jupiter.api.Test;
 class TcpFlowTest {
     private static final Duration PAST_CLOSED = FlowTimeouts.DEFAULT.closed().plusSeconds(1);
 
-    private final Bench bench = new Bench();
-    private final End backend = bench.connect(CLIENT);
+    private final BalancerFixture bench = new BalancerFixture();
+    private final AddressPort backend = bench.connect(CLIENT);
 
     @Test
-    void aResetThatFitsEndsTheConnection() {
+    void anExactResetClosesTheFlow() {
         bench.out(TestPackets.tcp(CLIENT, VIP, RST, 1000, 0, 0));
-        assertIsForgottenSoon();
+        assertExpiresSoon();
     }
 
     @Test
-    void aResetOfTheBackendThatFitsEndsTheConnection() {
+    void anExactResetFromTheBackendClosesTheFlow() {
         bench.in(TestPackets.tcp(backend, CLIENT, RST, 5000, 0, 0));
-        assertIsForgottenSoon();
+        assertExpiresSoon();
     }
 
     @Test
-    void aResetBehindDataEndsTheConnection() {
+    void aResetAfterDataClosesTheFlow() {
         bench.in(TestPackets.tcp(backend, CLIENT, ACK, 5000, 1000, 100));
         bench.in(TestPackets.tcp(backend, CLIENT, RST, 5100, 0, 0));
-        assertIsForgottenSoon();
+        assertExpiresSoon();
     }
 
     @Test
-    void aStrayResetIsPassedOnAndEndsNothing() {
+    void aStrayResetIsForwardedAndKeepsTheFlow() {
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, RST, 0x7000_0000, 0, 0)))
                 .isEqualTo(REWRITTEN);
         assertThat(bench.in(TestPackets.tcp(backend, CLIENT, RST | ACK, 0x9000_0000, 77, 0)))
                 .isEqualTo(REWRITTEN);
-        bench.pass(Duration.ofHours(2));
-        assertLives(1000);
+        bench.advanceTime(Duration.ofHours(2));
+        assertAlive(1000);
     }
 
     @Test
-    void aStrayResetDoesNotHideTheOneThatFits() {
+    void aStrayResetDoesNotMaskAnExactOne() {
         bench.out(TestPackets.tcp(CLIENT, VIP, RST, 0x7000_0000, 0, 0));
         bench.out(TestPackets.tcp(CLIENT, VIP, RST, 1000, 0, 0));
-        assertIsForgottenSoon();
+        assertExpiresSoon();
     }
 
     /** The peer responds with a challenge ACK (RFC 5961), which shows that the connection is alive. */
     @Test
-    void aChallengeBringsBackWhatAResetNearbyHasPutInDoubt() {
+    void aChallengeAckRestoresTheFlowAfterAnInWindowReset() {
         bench.out(TestPackets.tcp(CLIENT, VIP, RST, 1500, 0, 0));
         assertThat(bench.in(TestPackets.tcp(backend, CLIENT, ACK, 5000, 1000, 0)))
                 .isEqualTo(REWRITTEN);
-        bench.pass(Duration.ofHours(2));
-        assertLives(1000);
+        bench.advanceTime(Duration.ofHours(2));
+        assertAlive(1000);
     }
 
     /** The backend has not received everything that the client sent, but has aborted the connection. */
     @Test
-    void aResetNearbyThatNobodyContradictsEndsTheConnection() {
+    void anUnchallengedInWindowResetExpiresTheFlow() {
         bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1000, 5000, 100));
         bench.out(TestPackets.tcp(CLIENT, VIP, RST, 1000, 0, 0));
-        assertIsForgottenSoon();
+        assertExpiresSoon();
     }
 
     @Test
-    void aRefusedConnectionIsForgottenSoon() {
-        var other = new End(CLIENT.address(), 7);
+    void aRefusedConnectionExpiresSoon() {
+        var other = new AddressPort(CLIENT.address(), 7);
         bench.out(TestPackets.tcp(other, VIP, SYN, 999, 0, 0));
-        End refusing = bench.destination();
+        AddressPort refusing = bench.destination();
         bench.in(TestPackets.tcp(refusing, other, RST | ACK, 0, 1000, 0));
         bench.out(TestPackets.tcp(other, VIP, SYN, 999, 0, 0));
         assertThat(bench.destination()).isNotEqualTo(refusing); // The next attempt is a new connection.
     }
 
     @Test
-    void theAnswerToAFinishedRequestMayTakeTwoHours() {
+    void aHalfClosedConnectionLastsTwoHours() {
         bench.out(TestPackets.tcp(CLIENT, VIP, FIN | ACK, 1000, 5000, 10));
-        bench.pass(Duration.ofHours(2));
+        bench.advanceTime(Duration.ofHours(2));
         bench.sweepAll();
         assertThat(bench.in(TestPackets.tcp(backend, CLIENT, ACK, 5000, 1011, 10)))
                 .isEqualTo(REWRITTEN);
@@ -97,40 +97,40 @@ class TcpFlowTest {
 
     /** The backend never sent its FIN, or the FIN was lost, and the client reuses its port. */
     @Test
-    void aConnectionInThePlaceOfAHalfClosedOneIsAWholeOne() {
+    void aConnectionThatReplacesAHalfClosedOneIsFullyOpen() {
         bench.out(TestPackets.tcp(CLIENT, VIP, FIN | ACK, 1000, 5000, 0));
         int later = 0x9000_0000;
         bench.out(TestPackets.tcp(CLIENT, VIP, SYN, later - 1, 0, 0));
         bench.in(TestPackets.tcp(backend, CLIENT, SYN | ACK, 0x3fff_ffff, later, 0));
         bench.out(TestPackets.tcp(CLIENT, VIP, ACK, later, 0x4000_0000, 0));
         bench.in(TestPackets.tcp(backend, CLIENT, FIN | ACK, 0x4000_0000, later, 0));
-        bench.pass(PAST_CLOSED); // Only one side of the new connection has closed.
-        assertLives(later);
+        bench.advanceTime(PAST_CLOSED); // Only one side of the new connection has closed.
+        assertAlive(later);
         bench.in(TestPackets.tcp(backend, CLIENT, RST, 0x4000_0001, 0, 0));
-        assertIsForgottenSoon();
+        assertExpiresSoon();
     }
 
     /** Required by RFC 5508, and by {@code ping -i 40}. */
     @Test
     void pingsAMinuteApartReachOneBackend() {
-        var asked = new End(VIP.address(), 0);
+        var asked = new AddressPort(VIP.address(), 0);
         bench.out(TestPackets.ping(CLIENT, asked, false, 77));
-        End pinged = bench.destination();
-        bench.pass(Duration.ofSeconds(59));
+        AddressPort pinged = bench.destination();
+        bench.advanceTime(Duration.ofSeconds(59));
         bench.sweepAll();
         bench.out(TestPackets.ping(CLIENT, asked, false, 77));
         assertThat(bench.destination()).isEqualTo(pinged);
     }
 
-    private void assertLives(int sequence) {
+    private void assertAlive(int sequence) {
         bench.sweepAll();
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, sequence, 5000, 0)))
                 .isEqualTo(REWRITTEN);
         assertThat(bench.destination()).isEqualTo(backend);
     }
 
-    private void assertIsForgottenSoon() {
-        bench.pass(PAST_CLOSED);
+    private void assertExpiresSoon() {
+        bench.advanceTime(PAST_CLOSED);
         assertThat(bench.out(TestPackets.tcp(CLIENT, VIP, ACK, 1000, 5000, 0))).isEqualTo(ANSWERED);
         assertThat(bench.flows.size()).isZero();
     }

@@ -24,31 +24,31 @@ final class TestPackets {
     private TestPackets() {}
 
     /** An address with a port or an ICMP echo identifier. */
-    record End(IpAddress address, int port) {
-        static End of(String address, int port) {
-            return new End(IpAddress.parse(address), port);
+    record AddressPort(IpAddress address, int port) {
+        static AddressPort of(String address, int port) {
+            return new AddressPort(IpAddress.parse(address), port);
         }
     }
 
-    static byte[] tcp(End from, End to, int flags, int sequence, int acknowledgment, int payload) {
+    static byte[] tcp(AddressPort from, AddressPort to, int flags, int sequence, int acknowledgment, int payload) {
         var body = Memory.of(new byte[TcpHeader.LENGTH + payload]);
         TcpHeader.write(body, 0, from.port(), to.port(), sequence, acknowledgment, flags);
         fill(body, TcpHeader.LENGTH);
         return packet(from, to, IpProtocol.TCP, body, TcpHeader.CHECKSUM);
     }
 
-    static byte[] tcp(End from, End to, int flags) {
+    static byte[] tcp(AddressPort from, AddressPort to, int flags) {
         return tcp(from, to, flags, 1000, 2000, 0);
     }
 
-    static byte[] udp(End from, End to, int payload) {
+    static byte[] udp(AddressPort from, AddressPort to, int payload) {
         var body = Memory.of(new byte[UdpHeader.LENGTH + payload]);
         UdpHeader.writeUnsummed(body, 0, from.port(), to.port(), UdpHeader.LENGTH + payload);
         fill(body, UdpHeader.LENGTH);
         return packet(from, to, IpProtocol.UDP, body, UdpHeader.CHECKSUM);
     }
 
-    static byte[] ping(End from, End to, boolean reply, int identifier) {
+    static byte[] ping(AddressPort from, AddressPort to, boolean reply, int identifier) {
         var body = Memory.of(new byte[IcmpHeader.LENGTH + 16]);
         boolean ipv4 = from.address().isIpv4();
         int type = ipv4
@@ -75,7 +75,7 @@ final class TestPackets {
         IcmpHeader.write(body, 0, type, code, rest);
         body.put(IcmpHeader.LENGTH, quoted);
         int protocol = from.isIpv4() ? IpProtocol.ICMP : IpProtocol.ICMPV6;
-        return packet(new End(from, 0), new End(to, 0), protocol, body, IcmpHeader.CHECKSUM);
+        return packet(new AddressPort(from, 0), new AddressPort(to, 0), protocol, body, IcmpHeader.CHECKSUM);
     }
 
     private static void fill(Memory body, int from) {
@@ -84,7 +84,7 @@ final class TestPackets {
         }
     }
 
-    private static byte[] packet(End from, End to, int protocol, Memory body, int checksumAt) {
+    private static byte[] packet(AddressPort from, AddressPort to, int protocol, Memory body, int checksumAt) {
         Memory packet = ip(from.address(), to.address(), protocol, body.toArray());
         int transport = packet.size() - body.size();
         long sum = InternetChecksum.sum(packet, transport, body.size());
@@ -116,25 +116,25 @@ final class TestPackets {
         return batch.memory().toArray(batch.start(index), batch.length(index));
     }
 
-    static End source(PacketBatch batch, int index) {
+    static AddressPort source(PacketBatch batch, int index) {
         var ends = ends(batch, index);
-        return new End(new IpAddress(ends.addresses.sourceHigh, ends.addresses.sourceLow), ends.sourcePort);
+        return new AddressPort(new IpAddress(ends.addresses.sourceHigh, ends.addresses.sourceLow), ends.sourcePort);
     }
 
-    static End destination(PacketBatch batch, int index) {
+    static AddressPort destination(PacketBatch batch, int index) {
         var ends = ends(batch, index);
-        return new End(
+        return new AddressPort(
                 new IpAddress(ends.addresses.destinationHigh, ends.addresses.destinationLow), ends.destinationPort);
     }
 
-    private static Ends ends(PacketBatch batch, int index) {
-        var ends = new Ends();
+    private static FiveTuple ends(PacketBatch batch, int index) {
+        var ends = new FiveTuple();
         ends.read(batch, index);
         return ends;
     }
 
     /** Recomputes all checksums of an unfragmented packet and asserts that they match. */
-    static void assertChecksumsRight(PacketBatch batch, int index) {
+    static void assertChecksumsValid(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         int transport = batch.transport(index);

@@ -12,7 +12,7 @@ class VirtualServiceTest {
     private static final int BACKENDS = 200;
 
     @Test
-    void knowsWhichOfItsNearestMembersAreSound() {
+    void cachesTheHealthOfItsFirstMembers() {
         ServiceTable table = ServiceTable.empty("node-01").with(edit -> {
             edit.putService(service("web", 1));
             edit.putService(service("api", 2));
@@ -21,35 +21,36 @@ class VirtualServiceTest {
         int first = web.members().getFirst().id();
         for (Member member : web.members()) {
             int n = member.id() - first;
-            assertThat(web.isSound(member.id())).as("member %s", n).isEqualTo(n < Long.SIZE && n % 4 == 0);
+            assertThat(web.isKnownHealthy(member.id())).as("member %s", n).isEqualTo(n < Long.SIZE && n % 4 == 0);
             assertThat(table.member(member.id())).isSameAs(member);
             assertThat(member.isLost(Long.MAX_VALUE)).isEqualTo(n % 4 != 0);
         }
-        assertThat(web.isSound(first - 1)).isFalse();
-        assertThat(web.isSound(first + BACKENDS)).as("another's").isFalse();
+        assertThat(web.isKnownHealthy(first - 1)).isFalse();
+        assertThat(web.isKnownHealthy(first + BACKENDS)).as("another's").isFalse();
 
         ServiceTable without =
                 table.with(edit -> edit.putService(service("web", 1).backends(List.of())));
         VirtualService empty = web(without);
-        assertThat(empty.isSound(first)).isFalse();
-        assertThat(empty.isSound(0)).isFalse();
+        assertThat(empty.isKnownHealthy(first)).isFalse();
+        assertThat(empty.isKnownHealthy(0)).isFalse();
     }
 
     @Test
     void hasAVipOfEachVersionThatItsServiceHas() {
-        VirtualService both =
-                virtual(Service.named(Bench.NETWORK, "web").vip("10.0.0.1").vip("fd00::1"));
+        VirtualService both = virtual(
+                Service.named(BalancerFixture.NETWORK, "web").vip("10.0.0.1").vip("fd00::1"));
         assertThat(both.hasVip(true)).isTrue();
         assertThat(new IpAddress(both.vipHigh(true), both.vipLow(true))).hasToString("10.0.0.1");
         assertThat(both.hasVip(false)).isTrue();
         assertThat(new IpAddress(both.vipHigh(false), both.vipLow(false))).hasToString("fd00::1");
-        VirtualService one = virtual(Service.named(Bench.NETWORK, "web").vip("fd00::1"));
+        VirtualService one =
+                virtual(Service.named(BalancerFixture.NETWORK, "web").vip("fd00::1"));
         assertThat(one.hasVip(true)).isFalse();
         assertThat(one.hasVip(false)).isTrue();
     }
 
     private static VirtualService web(ServiceTable table) {
-        return Objects.requireNonNull(table.virtualServiceAt(Bench.NETWORK.value(), 0, vip(1).low()));
+        return Objects.requireNonNull(table.virtualServiceAt(BalancerFixture.NETWORK.value(), 0, vip(1).low()));
     }
 
     private static VirtualService virtual(Service service) {
@@ -72,6 +73,8 @@ class VirtualServiceTest {
                         default -> backend.draining(1_000);
                     });
         }
-        return Service.named(Bench.NETWORK, name).vip(vip(n).toString()).backends(backends);
+        return Service.named(BalancerFixture.NETWORK, name)
+                .vip(vip(n).toString())
+                .backends(backends);
     }
 }

@@ -32,7 +32,7 @@ import java.util.function.LongSupplier;
  */
 public final class DunlinMetrics implements MeterBinder, AutoCloseable {
     /** How long values are cached. A scrape reads all meters within this time, so it queries the node once. */
-    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final OverlayNode node;
     private final LongSupplier nanoClock;
@@ -84,7 +84,7 @@ public final class DunlinMetrics implements MeterBinder, AutoCloseable {
     }
 
     private synchronized double value(Series series) {
-        if (nanoClock.getAsLong() - readNanos >= FRESH_NANOS) {
+        if (nanoClock.getAsLong() - readNanos >= CACHE_NANOS) {
             read();
         }
         return values.getOrDefault(series, Double.NaN);

@@ -6,10 +6,10 @@ package io.dunlin.metrics;
  */
 final class MetricsText {
     /** The initial buffer capacity, enough for about two hundred series. */
-    private static final int USUAL_LENGTH = 32 << 10;
+    private static final int INITIAL_CAPACITY = 32 << 10;
 
     private final boolean isOpenMetrics;
-    private final StringBuilder text = new StringBuilder(USUAL_LENGTH);
+    private final StringBuilder text = new StringBuilder(INITIAL_CAPACITY);
 
     MetricsText(TextFormat format) {
         this.isOpenMetrics = format == TextFormat.OPENMETRICS;

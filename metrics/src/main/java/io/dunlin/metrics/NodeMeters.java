@@ -124,7 +124,7 @@ final class NodeMeters {
         meters.add(Meter.counter(
                 "dunlin_dropped_packets", "", "Packets that were not forwarded.", List.of("reason"), (now, series) -> {
                     for (DropReason reason : DropReason.values()) {
-                        series.add(now.stats().drops().getOrDefault(reason, 0L), typed(reason));
+                        series.add(now.stats().drops().getOrDefault(reason, 0L), labelValue(reason));
                     }
                 }));
         meters.add(Meter.counter(
@@ -177,7 +177,7 @@ final class NodeMeters {
                         List.of("reason"),
                         (now, series) -> now.cluster().ifPresent(cluster -> {
                             for (ClusterStats.Refusal reason : ClusterStats.Refusal.values()) {
-                                series.add(cluster.refused().getOrDefault(reason, 0L), typed(reason));
+                                series.add(cluster.refused().getOrDefault(reason, 0L), labelValue(reason));
                             }
                         })));
     }
@@ -190,9 +190,9 @@ final class NodeMeters {
                         "Endpoints on this node (here), on other nodes (elsewhere), and statically configured (by-hand).",
                         List.of("network", "place"),
                         (now, series) -> now.networks().forEach(network -> {
-                            series.add(network.here(), network.name(), "here");
-                            series.add(network.elsewhere(), network.name(), "elsewhere");
-                            series.add(network.byHand(), network.name(), "by-hand");
+                            series.add(network.localEndpoints(), network.name(), "here");
+                            series.add(network.peerEndpoints(), network.name(), "elsewhere");
+                            series.add(network.staticEndpoints(), network.name(), "by-hand");
                         })),
                 traffic("sent_packets", "", "Packets that this node's workloads sent.", Traffic::sentPackets),
                 traffic("sent_bytes", "bytes", "Bytes that this node's workloads sent.", Traffic::sentBytes),
@@ -214,9 +214,9 @@ final class NodeMeters {
                         (now, series) -> now.pools().networks().forEach(network -> addresses(network, series))));
     }
 
-    private static Meter<Reading> traffic(String what, String unit, String help, ToLongFunction<Traffic> figure) {
+    private static Meter<Reading> traffic(String suffix, String unit, String help, ToLongFunction<Traffic> figure) {
         return Meter.counter(
-                "dunlin_network_" + what,
+                "dunlin_network_" + suffix,
                 unit,
                 help,
                 NETWORK,
@@ -301,10 +301,10 @@ final class NodeMeters {
     }
 
     private static double age(Reading now, KeysStatus keys) {
-        long made = keys.due()
+        long createdMillis = keys.due()
                 .minus(now.node().config().keys().rotation().interval())
                 .toEpochMilli();
-        return Math.max(0, now.nowMillis() - made) / 1e3;
+        return Math.max(0, now.nowMillis() - createdMillis) / 1e3;
     }
 
     /** Adds the number of items in each state, including states with no items. */
@@ -312,12 +312,12 @@ final class NodeMeters {
             S[] states, List<T> items, Function<T, S> stateOf, Meter.Series series) {
         Map<S, Long> counts = items.stream().collect(groupingBy(stateOf, counting()));
         for (S state : states) {
-            series.add(counts.getOrDefault(state, 0L), typed(state));
+            series.add(counts.getOrDefault(state, 0L), labelValue(state));
         }
     }
 
     /** Returns the constant's name as the command line displays it. */
-    private static String typed(Enum<?> value) {
+    private static String labelValue(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

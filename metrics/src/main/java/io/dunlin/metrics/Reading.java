@@ -30,11 +30,17 @@ record Reading(
     /**
      * The snapshot of one network.
      *
-     * @param here the number of endpoints on this node
-     * @param elsewhere the number of endpoints on other nodes
-     * @param byHand the number of statically configured endpoints behind other VTEPs
+     * @param localEndpoints the number of endpoints on this node
+     * @param peerEndpoints the number of endpoints on other nodes
+     * @param staticEndpoints the number of statically configured endpoints behind other VTEPs
      */
-    record Network(String name, int here, int elsewhere, int byHand, Traffic traffic, List<ServiceStatus> services) {
+    record Network(
+            String name,
+            int localEndpoints,
+            int peerEndpoints,
+            int staticEndpoints,
+            Traffic traffic,
+            List<ServiceStatus> services) {
         static Network of(OverlayNetwork network) {
             return new Network(
                     network.spec().name(),

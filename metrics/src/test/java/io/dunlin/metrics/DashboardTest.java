@@ -20,14 +20,14 @@ class DashboardTest {
     private static final Path DASHBOARD = Path.of("..", "dashboards", "dunlin.json");
 
     /** The labels that Prometheus adds to every series. */
-    private static final List<String> OF_SCRAPING = List.of("instance", "job");
+    private static final List<String> SCRAPE_LABELS = List.of("instance", "job");
 
     private static final Pattern NAME = Pattern.compile("\\b(?:dunlin|jvm|process)_\\w+");
     private static final Pattern LABELS =
             Pattern.compile("(\\w+)=~?\"|(?:by|without|ignoring) \\(([\\w, ]*)\\)|\\{\\{(\\w+)}}");
 
     @Test
-    void eachQueryAsksForMetersAndLabelsOfANode() throws IOException {
+    void everyQueryUsesExportedMetricsAndLabels() throws IOException {
         Map<String, List<String>> meters = meters();
         JsonNode dashboard = JsonMapper.builder().build().readTree(DASHBOARD.toFile());
         List<JsonNode> queries = dashboard.findValues("targets").stream()
@@ -39,7 +39,8 @@ class DashboardTest {
             Set<String> names = found(NAME, expression);
             assertThat(names).as(expression).isNotEmpty().isSubsetOf(meters.keySet());
             Set<String> allowed = names.stream()
-                    .flatMap(name -> Stream.concat(meters.getOrDefault(name, List.of()).stream(), OF_SCRAPING.stream()))
+                    .flatMap(name ->
+                            Stream.concat(meters.getOrDefault(name, List.of()).stream(), SCRAPE_LABELS.stream()))
                     .collect(Collectors.toSet());
             assertThat(found(LABELS, expression + query.path("legendFormat").asText()))
                     .as(expression)

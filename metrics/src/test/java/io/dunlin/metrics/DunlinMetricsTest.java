@@ -37,7 +37,7 @@ class DunlinMetricsTest {
     }
 
     @Test
-    void networksComeAndGo() throws IOException {
+    void metersFollowAddedAndRemovedNetworks() throws IOException {
         try (var nodes = ExampleNodes.start()) {
             var nanos = new AtomicLong();
             var registry = new SimpleMeterRegistry();
@@ -58,7 +58,7 @@ class DunlinMetricsTest {
     }
 
     @Test
-    void anotherNodeOfTheSameNameTakesThePlaceOfAClosedOne() throws IOException {
+    void aNewNodeWithTheSameNameReplacesAClosedOne() throws IOException {
         var registry = new SimpleMeterRegistry();
         for (int drops = 1; drops >= 0; drops--) {
             try (var nodes = ExampleNodes.start();

@@ -29,7 +29,7 @@ class MetricsTextTest {
     }
 
     @Test
-    void writesTheOlderFormat() {
+    void writesThePrometheusFormat() {
         assertThat(text(TextFormat.PROMETHEUS)).isEqualTo("""
             # TYPE sent_bytes_total counter
             # HELP sent_bytes_total Bytes "sent".
@@ -51,14 +51,14 @@ class MetricsTextTest {
     }
 
     @Test
-    void leavesOutWhatHasNoValues() {
+    void omitsMetricsWithoutValues() {
         var text = new MetricsText(TextFormat.OPENMETRICS);
         text.begin(BYTES);
         assertThat(text.finish()).isEqualTo("# EOF\n");
     }
 
     @Test
-    void refusesAMeterThatIsWronglyBuilt() {
+    void rejectsAnInconsistentMeter() {
         assertThatThrownBy(() -> Meter.gauge("age", "seconds", "", List.of(), (_, _) -> {}))
                 .hasMessage("age does not end with its unit seconds");
         assertThatThrownBy(() ->

@@ -29,7 +29,7 @@ class SocketDropsTest {
     }
 
     @Test
-    void saysNothingOfSocketsThatItDoesNotSee() {
+    void returnsEmptyForUnknownSockets() {
         assertThat(drops(UDP, "192.168.39.1", 4790)).isEmpty();
         assertThat(drops(UDP, "192.168.39.3", 4789)).isEmpty();
         assertThat(drops("", "192.168.39.1", 4789)).isEmpty();

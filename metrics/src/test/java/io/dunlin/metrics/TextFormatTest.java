@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class TextFormatTest {
     @Test
-    void choosesWhatTheClientLikesBest() {
+    void choosesTheClientsPreferredFormat() {
         // the Accept headers of Prometheus 2.42 and 3
         assertThat(TextFormat.accepted(
                         "application/openmetrics-text;version=1.0.0,application/openmetrics-text;version=0.0.1;q=0.75,"
@@ -25,7 +25,7 @@ class TextFormatTest {
     }
 
     @Test
-    void givesTheOlderFormatToThoseWhoNameNone() {
+    void defaultsToThePrometheusFormat() {
         assertThat(TextFormat.accepted(null)).isEqualTo(PROMETHEUS);
         assertThat(TextFormat.accepted("*/*")).isEqualTo(PROMETHEUS); // curl
         assertThat(TextFormat.accepted("")).isEqualTo(PROMETHEUS);

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A non-blocking view of a TCP connection for an event loop. Each call holds the host's lock only while copying data,
- * and never waits for the peer. The state cached by {@link #look} can be read without the lock.
+ * and never waits for the peer. The state cached by {@link #refresh} can be read without the lock.
  */
 final class LockedConnection implements WritableByteChannel {
-    private static final int MOST_OFF_HEAP = 1 << 16;
+    private static final int MAX_OFF_HEAP_COPY = 1 << 16;
 
     private final SocketHost host;
     private final TcpConnection tcp;
@@ -28,7 +28,7 @@ final class LockedConnection implements WritableByteChannel {
 
     private boolean isConnected;
     private boolean hasInput;
-    private boolean hasRoom;
+    private boolean isWritable;
     private @Nullable TcpFailure failure;
 
     private LockedConnection(SocketHost host, TcpConnection tcp, InetSocketAddress remote, ByteBufAllocator allocator) {
@@ -52,18 +52,18 @@ final class LockedConnection implements WritableByteChannel {
      * Starts connecting.
      *
      * @param local the local address, or null for any address and port
-     * @param news the callback described at {@link #onNews}
+     * @param listener the callback described at {@link #setChangeListener}
      */
-    static LockedConnection dial(
+    static LockedConnection connect(
             SocketHost host,
             InetSocketAddress remote,
             @Nullable InetSocketAddress local,
             ByteBufAllocator allocator,
-            Runnable news)
+            Runnable listener)
             throws IOException {
-        TcpConnection begun = host.tcpSockets().connect(remote, local, news);
+        TcpConnection begun = host.tcpSockets().connect(remote, local, listener);
         var connection = new LockedConnection(host, begun, remote, allocator);
-        connection.onNews(news);
+        connection.setChangeListener(listener);
         return connection;
     }
 
@@ -76,11 +76,11 @@ final class LockedConnection implements WritableByteChannel {
         return remote;
     }
 
-    /** Sets the callback that runs, under the host's lock, whenever the event loop should call {@link #look}. */
-    void onNews(Runnable news) {
-        change(() -> tcp.onChange(() -> {
-            if (isNews()) {
-                news.run();
+    /** Sets the callback that runs, under the host's lock, whenever the event loop should call {@link #refresh}. */
+    void setChangeListener(Runnable listener) {
+        runLocked(() -> tcp.onChange(() -> {
+            if (hasStateChanged()) {
+                listener.run();
             }
         }));
     }
@@ -88,26 +88,26 @@ final class LockedConnection implements WritableByteChannel {
     /**
      * Returns whether the state differs from the cached state. This keeps pure ACK segments from waking the event loop.
      */
-    private boolean isNews() {
-        return !isConnected || !hasInput && isInputThere() || !hasRoom && isRoomThere() || host.isClosed();
+    private boolean hasStateChanged() {
+        return !isConnected || !hasInput && isTcpReadable() || !isWritable && isTcpWritable() || host.isClosed();
     }
 
-    private boolean isInputThere() {
+    private boolean isTcpReadable() {
         return tcp.available() > 0 || tcp.isEnded() || tcp.failure() != null;
     }
 
-    private boolean isRoomThere() {
+    private boolean isTcpWritable() {
         return tcp.isWritable() || tcp.failure() != null;
     }
 
-    void set(boolean isImmediate, boolean isKeptAlive) {
-        change(() -> {
-            tcp.immediate(isImmediate);
-            tcp.keepAlive(isKeptAlive);
+    void setOptions(boolean noDelay, boolean keepAlive) {
+        runLocked(() -> {
+            tcp.immediate(noDelay);
+            tcp.keepAlive(keepAlive);
         });
     }
 
-    private void change(Runnable action) {
+    private void runLocked(Runnable action) {
         var _ = host.withTcp(_ -> {
             action.run();
             return true;
@@ -120,11 +120,11 @@ final class LockedConnection implements WritableByteChannel {
      * Refreshes the cached state. The caller must act on everything it finds, because the same change is not signaled
      * again.
      */
-    void look() {
-        change(() -> {
+    void refresh() {
+        runLocked(() -> {
             isConnected = tcp.isConnected();
-            hasInput = isInputThere();
-            hasRoom = isRoomThere();
+            hasInput = isTcpReadable();
+            isWritable = isTcpWritable();
             failure = tcp.failure();
         });
     }
@@ -139,8 +139,8 @@ final class LockedConnection implements WritableByteChannel {
     }
 
     /** Returns whether {@link #write} would accept a useful amount of data, or report a failure. */
-    boolean hasRoom() {
-        return hasRoom;
+    boolean isWritable() {
+        return isWritable;
     }
 
     void requireNoFailure() throws IOException {
@@ -159,7 +159,7 @@ final class LockedConnection implements WritableByteChannel {
     int read(ByteBuf into) throws IOException {
         int taken = host.withTcp(_ -> {
             int bytes = tcp.read(into.array(), into.arrayOffset() + into.writerIndex(), into.writableBytes());
-            hasInput = isInputThere();
+            hasInput = isTcpReadable();
             failure = tcp.failure();
             return bytes;
         });
@@ -184,7 +184,7 @@ final class LockedConnection implements WritableByteChannel {
                 bytes += add(from[i]);
             }
             tcp.transmit();
-            hasRoom = isRoomThere();
+            isWritable = isTcpWritable();
             failure = tcp.failure();
             return bytes;
         });
@@ -205,7 +205,7 @@ final class LockedConnection implements WritableByteChannel {
     }
 
     private int addOffHeap(ByteBuffer from) {
-        int bytes = Math.min(MOST_OFF_HEAP, Math.min(from.remaining(), tcp.room()));
+        int bytes = Math.min(MAX_OFF_HEAP_COPY, Math.min(from.remaining(), tcp.room()));
         ByteBuf copy = allocator.heapBuffer(bytes);
         try {
             from.get(from.position(), copy.array(), copy.arrayOffset(), bytes);
@@ -218,8 +218,8 @@ final class LockedConnection implements WritableByteChannel {
     // ------------------------------------------------------------------ shutdown
 
     /** Shuts down the output side of the connection. */
-    void end() {
-        change(tcp::end);
+    void shutdownOutput() {
+        runLocked(tcp::end);
     }
 
     @Override

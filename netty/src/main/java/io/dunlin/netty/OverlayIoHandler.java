@@ -104,13 +104,13 @@ public final class OverlayIoHandler implements IoHandler {
 
     @Override
     public IoRegistration register(IoHandle handle) {
-        if (!(handle instanceof OverlayIoHandle ours)) {
+        if (!(handle instanceof OverlayIoHandle overlayHandle)) {
             throw new IllegalArgumentException(
                     "not an overlay channel: " + handle.getClass().getName());
         }
-        var registration = new Registration(ours);
+        var registration = new Registration(overlayHandle);
         registrations.add(registration);
-        ours.registered();
+        overlayHandle.registered();
         return registration;
     }
 

@@ -42,7 +42,7 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
     }
 
     private final ServerSocketChannelConfig config;
-    private final LoopPlace place = new LoopPlace();
+    private final LoopRegistration loopRegistration = new LoopRegistration();
 
     /** The listener, or null until the channel is bound. Written by the event loop. */
     private volatile @Nullable Listening listening;
@@ -50,14 +50,14 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
     private volatile boolean isClosed;
 
     /** Confined to the event loop. */
-    private boolean isReadWanted;
+    private boolean isReadPending;
 
     /** Creates an unbound channel. */
     public OverlayServerSocketChannel() {
-        config = new DefaultServerSocketChannelConfig(this, new KeptOptions(() -> {}).asServerSocket()) {
+        config = new DefaultServerSocketChannelConfig(this, new OptionsOnlySocket(() -> {}).asServerSocket()) {
             @Override
             protected void autoReadCleared() {
-                place.run(() -> isReadWanted = false);
+                loopRegistration.run(() -> isReadPending = false);
             }
         };
     }
@@ -74,8 +74,8 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
 
     @Override
     protected @Nullable SocketAddress localAddress0() {
-        Listening mine = listening;
-        return mine == null ? null : mine.address();
+        Listening listener = listening;
+        return listener == null ? null : listener.address();
     }
 
     @Override
@@ -100,45 +100,45 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
 
     @Override
     protected boolean isCompatible(EventLoop loop) {
-        return LoopPlace.isIn(loop);
+        return LoopRegistration.isCompatible(loop);
     }
 
     @Override
     protected void doRegister(ChannelPromise promise) {
-        place.take(eventLoop(), (ServerUnsafe) unsafe(), promise, place::look);
+        loopRegistration.register(eventLoop(), (ServerUnsafe) unsafe(), promise, loopRegistration::scheduleCheck);
     }
 
     @Override
     protected void doDeregister() {
-        place.leave();
+        loopRegistration.deregister();
     }
 
     @Override
     protected void doBind(SocketAddress localAddress) throws IOException {
-        var asked = (InetSocketAddress) localAddress;
-        if (asked.isUnresolved()) {
+        var requested = (InetSocketAddress) localAddress;
+        if (requested.isUnresolved()) {
             throw new UnresolvedAddressException();
         }
-        SocketHost host = place.host();
+        SocketHost host = loopRegistration.host();
         if (host.isClosed()) {
             throw new ClosedChannelException();
         }
-        TcpListener tcp = host.tcpSockets().listen(asked, config.getBacklog(), place::look);
-        listening = new Listening(host, tcp, new InetSocketAddress(asked.getAddress(), tcp.port()));
+        TcpListener tcp = host.tcpSockets().listen(requested, config.getBacklog(), loopRegistration::scheduleCheck);
+        listening = new Listening(host, tcp, new InetSocketAddress(requested.getAddress(), tcp.port()));
     }
 
     @Override
     protected void doBeginRead() {
-        isReadWanted = true;
-        place.look();
+        isReadPending = true;
+        loopRegistration.scheduleCheck();
     }
 
     @Override
     protected void doClose() {
         isClosed = true;
-        Listening mine = listening;
-        if (mine != null) {
-            mine.close();
+        Listening listener = listening;
+        if (listener != null) {
+            listener.close();
         }
     }
 
@@ -156,27 +156,28 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
 
         @Override
         public void handle(IoRegistration registration, IoEvent event) {
-            Listening mine = listening;
-            if (mine != null && mine.host().isClosed()) {
+            Listening listener = listening;
+            if (listener != null && listener.host().isClosed()) {
                 close();
-            } else if (mine != null && isReadWanted && !isClosed) {
-                accept(mine);
+            } else if (listener != null && isReadPending && !isClosed) {
+                accept(listener);
             }
         }
 
-        private void accept(Listening mine) {
-            TcpConnection next = mine.accept();
+        private void accept(Listening listener) {
+            TcpConnection next = listener.accept();
             if (next == null) {
                 return;
             }
             ChannelPipeline pipeline = pipeline();
             var sizes = recvBufAllocHandle();
             sizes.reset(config);
-            isReadWanted = false;
+            isReadPending = false;
             while (next != null) {
                 sizes.incMessagesRead(1);
-                pipeline.fireChannelRead(new OverlaySocketChannel(OverlayServerSocketChannel.this, mine.host(), next));
-                next = sizes.continueReading() ? mine.accept() : null;
+                pipeline.fireChannelRead(
+                        new OverlaySocketChannel(OverlayServerSocketChannel.this, listener.host(), next));
+                next = sizes.continueReading() ? listener.accept() : null;
             }
             sizes.readComplete();
             pipeline.fireChannelReadComplete();

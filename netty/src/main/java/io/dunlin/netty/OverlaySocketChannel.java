@@ -45,11 +45,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OverlaySocketChannel extends AbstractChannel implements SocketChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false, 16);
-    private static final int MOST_BUFFERS = 1024;
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BUFFERS_PER_WRITE = 1024;
+    private static final int MAX_BYTES_PER_WRITE = 1 << 20;
 
     private final SocketChannelConfig config;
-    private final LoopPlace place = new LoopPlace();
+    private final LoopRegistration loopRegistration = new LoopRegistration();
 
     /** The connection, or null until connecting starts. Written by the event loop. */
     private volatile @Nullable LockedConnection connection;
@@ -61,10 +61,10 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
 
     // ------------------------------------------------------------------ confined to the event loop
 
-    private @Nullable Dialling dialling;
+    private @Nullable ConnectAttempt connectAttempt;
     private @Nullable InetSocketAddress bound;
-    private boolean isReadWanted;
-    private boolean isEndTold;
+    private boolean isReadPending;
+    private boolean isEofReported;
     private boolean isFlushPending;
 
     /** Creates an unconnected channel. */
@@ -74,10 +74,10 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
 
     private OverlaySocketChannel(@Nullable OverlayServerSocketChannel parent) {
         super(parent);
-        config = new DefaultSocketChannelConfig(this, new KeptOptions(this::applyOptions).asSocket()) {
+        config = new DefaultSocketChannelConfig(this, new OptionsOnlySocket(this::applyOptions).asSocket()) {
             @Override
             protected void autoReadCleared() {
-                place.run(() -> isReadWanted = false);
+                loopRegistration.run(() -> isReadPending = false);
             }
         };
         // the TCP stack copies to and from heap arrays
@@ -93,9 +93,9 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
     }
 
     private void applyOptions() {
-        LockedConnection mine = connection;
-        if (mine != null) {
-            mine.set(config.isTcpNoDelay(), config.isKeepAlive());
+        LockedConnection current = connection;
+        if (current != null) {
+            current.setOptions(config.isTcpNoDelay(), config.isKeepAlive());
         }
     }
 
@@ -128,14 +128,14 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
 
     @Override
     protected @Nullable SocketAddress localAddress0() {
-        LockedConnection mine = connection;
-        return mine == null ? null : mine.local();
+        LockedConnection current = connection;
+        return current == null ? null : current.local();
     }
 
     @Override
     protected @Nullable SocketAddress remoteAddress0() {
-        LockedConnection mine = connection;
-        return mine == null || !isConnected ? null : mine.remote();
+        LockedConnection current = connection;
+        return current == null || !isConnected ? null : current.remote();
     }
 
     @Override
@@ -176,48 +176,48 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
 
     @Override
     protected boolean isCompatible(EventLoop loop) {
-        return LoopPlace.isIn(loop);
+        return LoopRegistration.isCompatible(loop);
     }
 
     @Override
     protected void doRegister(ChannelPromise promise) {
-        place.take(eventLoop(), socketUnsafe(), promise, () -> {
-            LockedConnection mine = connection;
-            if (mine != null) {
-                mine.onNews(place::look);
-                place.look(); // data may have arrived before the registration
+        loopRegistration.register(eventLoop(), socketUnsafe(), promise, () -> {
+            LockedConnection current = connection;
+            if (current != null) {
+                current.setChangeListener(loopRegistration::scheduleCheck);
+                loopRegistration.scheduleCheck(); // data may have arrived before the registration
             }
         });
     }
 
     @Override
     protected void doDeregister() {
-        place.leave();
+        loopRegistration.deregister();
     }
 
     @Override
     protected void doBind(SocketAddress localAddress) {
-        var asked = (InetSocketAddress) localAddress;
-        if (asked.isUnresolved()) {
+        var requested = (InetSocketAddress) localAddress;
+        if (requested.isUnresolved()) {
             throw new UnresolvedAddressException();
         }
-        bound = asked;
+        bound = requested;
     }
 
     // ------------------------------------------------------------------ reading
 
     @Override
     protected void doBeginRead() {
-        isReadWanted = true;
-        LockedConnection mine = connection;
-        if (mine != null && hasInput(mine)) {
-            place.look();
+        isReadPending = true;
+        LockedConnection current = connection;
+        if (current != null && hasInput(current)) {
+            loopRegistration.scheduleCheck();
         }
     }
 
     /** Returns whether a read has a result: data, end of stream or a failure. */
-    private boolean hasInput(LockedConnection mine) {
-        return isInputShutdown ? config.isAllowHalfClosure() && !isEndTold : mine.hasInput();
+    private boolean hasInput(LockedConnection current) {
+        return isInputShutdown ? config.isAllowHalfClosure() && !isEofReported : current.hasInput();
     }
 
     // ------------------------------------------------------------------ writing
@@ -233,36 +233,37 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
 
     @Override
     protected void doWrite(ChannelOutboundBuffer in) throws IOException {
-        LockedConnection mine = Objects.requireNonNull(connection, "not connected");
+        LockedConnection current = Objects.requireNonNull(connection, "not connected");
         // otherwise an event arrives once the connection is writable
-        boolean hasRoom = !isFlushPending || mine.hasRoom();
-        for (int turns = config.getWriteSpinCount(); turns > 0 && hasRoom && !in.isEmpty(); turns--) {
-            hasRoom = in.current() instanceof FileRegion region ? write(mine, region, in) : writeBuffers(mine, in);
+        boolean isWritable = !isFlushPending || current.isWritable();
+        for (int spins = config.getWriteSpinCount(); spins > 0 && isWritable && !in.isEmpty(); spins--) {
+            isWritable =
+                    in.current() instanceof FileRegion region ? write(current, region, in) : writeBuffers(current, in);
         }
         isFlushPending = !in.isEmpty();
-        if (isFlushPending && hasRoom) {
-            place.look(); // yield to the other channels first
+        if (isFlushPending && isWritable) {
+            loopRegistration.scheduleCheck(); // yield to the other channels first
         }
     }
 
     /** Writes pending buffers and returns whether the connection can take more now. */
-    private static boolean writeBuffers(LockedConnection mine, ChannelOutboundBuffer in) throws IOException {
-        ByteBuffer[] buffers = in.nioBuffers(MOST_BUFFERS, MOST_BYTES);
+    private static boolean writeBuffers(LockedConnection current, ChannelOutboundBuffer in) throws IOException {
+        ByteBuffer[] buffers = in.nioBuffers(MAX_BUFFERS_PER_WRITE, MAX_BYTES_PER_WRITE);
         long bytes = in.nioBufferSize();
-        long written = bytes == 0 ? 0 : mine.write(buffers, in.nioBufferCount());
+        long written = bytes == 0 ? 0 : current.write(buffers, in.nioBufferCount());
         in.removeBytes(written); // also removes empty buffers
-        return bytes == 0 || mine.hasRoom();
+        return bytes == 0 || current.isWritable();
     }
 
-    private static boolean write(LockedConnection mine, FileRegion region, ChannelOutboundBuffer in)
+    private static boolean write(LockedConnection current, FileRegion region, ChannelOutboundBuffer in)
             throws IOException {
         long left = region.count() - region.transferred();
-        long written = left == 0 ? 0 : region.transferTo(mine, region.transferred());
+        long written = left == 0 ? 0 : region.transferTo(current, region.transferred());
         in.progress(written);
         if (written == left) {
             in.remove();
         }
-        return left == 0 || mine.hasRoom();
+        return left == 0 || current.isWritable();
     }
 
     // ------------------------------------------------------------------ shutdown
@@ -270,9 +271,9 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
     @Override
     protected void doShutdownOutput() {
         isOutputShutdown = true;
-        LockedConnection mine = connection;
-        if (mine != null) {
-            mine.end();
+        LockedConnection current = connection;
+        if (current != null) {
+            current.shutdownOutput();
         }
     }
 
@@ -283,7 +284,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
 
     @Override
     public ChannelFuture shutdownOutput(ChannelPromise promise) {
-        place.run(() -> socketUnsafe().shutdownOutput(promise));
+        loopRegistration.run(() -> socketUnsafe().shutdownOutput(promise));
         return promise;
     }
 
@@ -294,10 +295,10 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
 
     @Override
     public ChannelFuture shutdownInput(ChannelPromise promise) {
-        place.run(() -> {
+        loopRegistration.run(() -> {
             isInputShutdown = true;
             promise.setSuccess();
-            place.look(); // signal end of stream to a pending read
+            loopRegistration.scheduleCheck(); // signal end of stream to a pending read
         });
         return promise;
     }
@@ -309,7 +310,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
 
     @Override
     public ChannelFuture shutdown(ChannelPromise promise) {
-        place.run(() -> {
+        loopRegistration.run(() -> {
             var both = new PromiseCombiner(eventLoop());
             both.add(shutdownOutput());
             both.add(shutdownInput());
@@ -326,14 +327,14 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
     @Override
     protected void doClose() {
         isClosed = true;
-        Dialling attempt = dialling;
+        ConnectAttempt attempt = connectAttempt;
         if (attempt != null) {
-            dialling = null;
+            connectAttempt = null;
             attempt.fail(new ClosedChannelException());
         }
-        LockedConnection mine = connection;
-        if (mine != null) {
-            mine.close(config.getSoLinger());
+        LockedConnection current = connection;
+        if (current != null) {
+            current.close(config.getSoLinger());
         }
     }
 
@@ -344,7 +345,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
             if (promise.isDone() || !ensureOpen(promise)) {
                 return;
             }
-            if (dialling != null) {
+            if (connectAttempt != null) {
                 promise.tryFailure(new ConnectionPendingException());
                 return;
             }
@@ -352,35 +353,36 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
                 promise.tryFailure(new AlreadyConnectedException());
                 return;
             }
-            if (place.host().isClosed()) {
+            if (loopRegistration.host().isClosed()) {
                 promise.tryFailure(new ClosedChannelException());
                 close();
                 return;
             }
-            var attempt = new Dialling(OverlaySocketChannel.this, (InetSocketAddress) remoteAddress, promise);
-            dialling = attempt;
+            var attempt = new ConnectAttempt(OverlaySocketChannel.this, (InetSocketAddress) remoteAddress, promise);
+            connectAttempt = attempt;
             InetSocketAddress local = localAddress == null ? bound : (InetSocketAddress) localAddress;
-            attempt.begin(place.host(), remote -> begin(attempt, remote, local), this::giveUp);
+            attempt.begin(loopRegistration.host(), remote -> begin(attempt, remote, local), this::failConnect);
         }
 
         /** Starts connecting once the remote address is resolved. */
-        private void begin(Dialling attempt, InetSocketAddress remote, @Nullable InetSocketAddress local) {
-            if (dialling != attempt) {
+        private void begin(ConnectAttempt attempt, InetSocketAddress remote, @Nullable InetSocketAddress local) {
+            if (connectAttempt != attempt) {
                 return; // closed during name resolution
             }
             try {
-                connection = LockedConnection.dial(place.host(), remote, local, config.getAllocator(), place::look);
+                connection = LockedConnection.connect(
+                        loopRegistration.host(), remote, local, config.getAllocator(), loopRegistration::scheduleCheck);
                 applyOptions();
-                attempt.watchNeighbor(place.host(), remote, this::giveUp);
+                attempt.watchNeighbor(loopRegistration.host(), remote, this::failConnect);
             } catch (IOException e) {
-                giveUp(annotateConnectException(e, attempt.remote()));
+                failConnect(annotateConnectException(e, attempt.remote()));
             }
         }
 
-        private void giveUp(Throwable cause) {
-            Dialling attempt = dialling;
+        private void failConnect(Throwable cause) {
+            ConnectAttempt attempt = connectAttempt;
             if (attempt != null) {
-                dialling = null;
+                connectAttempt = null;
                 attempt.fail(cause);
                 close();
             }
@@ -399,36 +401,36 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
 
         @Override
         public void handle(IoRegistration registration, IoEvent event) {
-            LockedConnection mine = connection;
-            if (mine == null || isClosed) {
+            LockedConnection current = connection;
+            if (current == null || isClosed) {
                 return;
             }
-            mine.look();
-            if (!mine.isOpen()) {
+            current.refresh();
+            if (!current.isOpen()) {
                 close();
                 return;
             }
-            Dialling attempt = dialling;
+            ConnectAttempt attempt = connectAttempt;
             if (attempt != null) {
-                finishConnect(attempt, mine);
+                finishConnect(attempt, current);
             }
-            if (isFlushPending && mine.hasRoom()) {
+            if (isFlushPending && current.isWritable()) {
                 flush0();
             }
-            if (isReadWanted && isActive() && hasInput(mine)) {
-                read(mine);
+            if (isReadPending && isActive() && hasInput(current)) {
+                read(current);
             }
         }
 
-        private void finishConnect(Dialling attempt, LockedConnection mine) {
+        private void finishConnect(ConnectAttempt attempt, LockedConnection current) {
             try {
-                mine.requireNoFailure();
+                current.requireNoFailure();
             } catch (IOException e) {
-                giveUp(annotateConnectException(e, attempt.remote()));
+                failConnect(annotateConnectException(e, attempt.remote()));
                 return;
             }
-            if (mine.isConnected()) {
-                dialling = null;
+            if (current.isConnected()) {
+                connectAttempt = null;
                 isConnected = true;
                 boolean isAwaited = attempt.succeed();
                 pipeline().fireChannelActive();
@@ -442,44 +444,44 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
          * Passes received data to the pipeline, for as long as the channel's receive buffer allocator wants to
          * continue.
          */
-        private void read(LockedConnection mine) {
+        private void read(LockedConnection current) {
             ChannelPipeline pipeline = pipeline();
             var sizes = recvBufAllocHandle();
             sizes.reset(config);
             Throwable failure = null;
             try {
-                ByteBuf next = receive(mine);
+                ByteBuf next = receive(current);
                 while (next != null) {
                     sizes.incMessagesRead(1);
-                    isReadWanted = false;
+                    isReadPending = false;
                     pipeline.fireChannelRead(next);
-                    next = sizes.continueReading() && isActive() ? receive(mine) : null;
+                    next = sizes.continueReading() && isActive() ? receive(current) : null;
                 }
             } catch (Throwable e) { // includes allocator errors, which must not terminate the event loop
                 failure = e;
             }
-            boolean isOver = failure != null || sizes.lastBytesRead() < 0;
-            if (isOver) {
-                isReadWanted = false;
+            boolean isEof = failure != null || sizes.lastBytesRead() < 0;
+            if (isEof) {
+                isReadPending = false;
             }
             sizes.readComplete();
             pipeline.fireChannelReadComplete(); // a handler may request the next read here
             if (failure != null) {
                 pipeline.fireExceptionCaught(failure);
                 close();
-            } else if (isOver) {
+            } else if (isEof) {
                 endInput(pipeline);
             }
         }
 
         /** Reads into a new buffer, or returns null if no data is available. */
-        private @Nullable ByteBuf receive(LockedConnection mine) throws IOException {
+        private @Nullable ByteBuf receive(LockedConnection current) throws IOException {
             var sizes = recvBufAllocHandle();
             ByteBuf buffer = config.getAllocator().heapBuffer(sizes.guess());
             sizes.attemptedBytesRead(buffer.writableBytes());
             int taken = 0;
             try {
-                taken = isInputShutdown ? -1 : mine.read(buffer);
+                taken = isInputShutdown ? -1 : current.read(buffer);
             } finally {
                 if (taken <= 0) {
                     buffer.release();
@@ -492,7 +494,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         /** Handles the end of the input stream. */
         private void endInput(ChannelPipeline pipeline) {
             if (isInputShutdown) {
-                isEndTold = true;
+                isEofReported = true;
                 pipeline.fireUserEventTriggered(ChannelInputShutdownReadComplete.INSTANCE);
             } else if (config.isAllowHalfClosure()) {
                 isInputShutdown = true;

@@ -25,17 +25,17 @@ import org.junit.jupiter.api.Test;
 /** Checks that channels connect by name, and report failures as Netty's own channels do. */
 class ConnectTest {
     private static final int CONNECTIONS = 3000;
-    private static final int AT_A_TIME = 100;
+    private static final int CONCURRENCY = 100;
 
     private TwoEndpoints overlay;
 
     @BeforeEach
-    void begin() throws IOException {
+    void start() throws IOException {
         overlay = TwoEndpoints.ofOneNode();
     }
 
     @AfterEach
-    void end() throws IOException {
+    void stop() throws IOException {
         overlay.close();
     }
 
@@ -54,11 +54,11 @@ class ConnectTest {
     }
 
     @Test
-    void thousandsOfShortConnectionsComeAndGo() throws Exception {
+    void handlesThousandsOfShortConnections() throws Exception {
         overlay.server(() -> List.of(new Inbox())).bind(80).sync();
-        for (int done = 0; done < CONNECTIONS; done += AT_A_TIME) {
+        for (int done = 0; done < CONNECTIONS; done += CONCURRENCY) {
             var begun = new ArrayList<ChannelFuture>();
-            for (int i = 0; i < AT_A_TIME; i++) {
+            for (int i = 0; i < CONCURRENCY; i++) {
                 begun.add(overlay.client(new Inbox()).connect("web", 80));
             }
             for (ChannelFuture each : begun) {
@@ -72,7 +72,7 @@ class ConnectTest {
     }
 
     @Test
-    void aPortWhereNobodyListensRefuses() {
+    void connectingToAClosedPortIsRefused() {
         ChannelFuture attempt = connect("web", 81);
         assertThat(attempt.cause())
                 .isInstanceOf(ConnectException.class)
@@ -83,14 +83,14 @@ class ConnectTest {
     }
 
     @Test
-    void aNameThatNobodyHasIsUnknown() {
+    void connectingToAnUnknownNameFails() {
         assertThat(connect("nobody.invalid", 80).cause())
                 .isInstanceOf(UnknownHostException.class)
                 .hasMessageStartingWith("nobody.invalid");
     }
 
     @Test
-    void aResolverThatDoesNothingLeavesNamesToTheChannel() throws Exception {
+    void aNoopResolverLeavesResolutionToTheChannel() throws Exception {
         overlay.server(() -> List.of(new Inbox())).bind(80).sync();
         overlay.client(new Inbox())
                 .resolver(NoopAddressResolverGroup.INSTANCE)
@@ -104,7 +104,7 @@ class ConnectTest {
     }
 
     @Test
-    void anAttemptWithoutAnAnswerEndsInTime() throws IOException {
+    void anUnansweredAttemptTimesOut() throws IOException {
         overlay.nodes()
                 .getFirst()
                 .networks()

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs Netty's unmodified HTTP server and client between two endpoints. */
 class HttpTest {
-    private static final int MOST_BYTES = 1 << 26;
+    private static final int MAX_BYTES = 1 << 26;
     private static final int REQUESTS = 5;
 
     /** Responds with the request's body. */
@@ -50,7 +50,7 @@ class HttpTest {
     }
 
     /** Passes response bodies to the test. */
-    private static final class Answers extends SimpleChannelInboundHandler<FullHttpResponse> {
+    private static final class Responses extends SimpleChannelInboundHandler<FullHttpResponse> {
         private final BlockingQueue<byte[]> bodies = new LinkedBlockingQueue<>();
 
         @Override
@@ -60,18 +60,18 @@ class HttpTest {
     }
 
     private static List<ChannelHandler> echo() {
-        return List.of(new HttpServerCodec(), new HttpObjectAggregator(MOST_BYTES), new Echo());
+        return List.of(new HttpServerCodec(), new HttpObjectAggregator(MAX_BYTES), new Echo());
     }
 
     @Test
-    void largeBodiesGoThereAndBackInOneNode() throws Exception {
+    void echoesLargeBodiesWithinOneNode() throws Exception {
         try (var overlay = TwoEndpoints.ofOneNode()) {
             exchange(overlay, 16_000_000);
         }
     }
 
     @Test
-    void largeBodiesGoThereAndBackBetweenNodes() throws Exception {
+    void echoesLargeBodiesBetweenNodes() throws Exception {
         try (var overlay = TwoEndpoints.ofTwoNodes()) {
             exchange(overlay, 8_000_000);
         }
@@ -79,8 +79,8 @@ class HttpTest {
 
     private static void exchange(TwoEndpoints overlay, int bytes) throws Exception {
         overlay.server(HttpTest::echo).bind(80).sync();
-        var answers = new Answers();
-        Channel client = overlay.client(new HttpClientCodec(), new HttpObjectAggregator(MOST_BYTES), answers)
+        var answers = new Responses();
+        Channel client = overlay.client(new HttpClientCodec(), new HttpObjectAggregator(MAX_BYTES), answers)
                 .connect("web", 80)
                 .sync()
                 .channel();

@@ -35,12 +35,12 @@ class StreamTest {
     private TwoEndpoints overlay;
 
     @BeforeEach
-    void begin() throws IOException {
+    void start() throws IOException {
         overlay = TwoEndpoints.ofOneNode();
     }
 
     @AfterEach
-    void end() throws IOException {
+    void stop() throws IOException {
         overlay.close();
     }
 
@@ -68,7 +68,7 @@ class StreamTest {
     }
 
     @Test
-    void whoDoesNotReadHoldsUpTheOtherSide() throws Exception {
+    void aPeerThatDoesNotReadAppliesBackpressure() throws Exception {
         overlay.server(() -> List.of(served))
                 .childOption(ChannelOption.AUTO_READ, false)
                 .bind(80)
@@ -108,7 +108,7 @@ class StreamTest {
     }
 
     @Test
-    void aFileIsSentFromWhereItLies(@TempDir Path directory) throws Exception {
+    void sendsAFileRegion(@TempDir Path directory) throws Exception {
         byte[] data = random(LARGE);
         Path file = Files.write(directory.resolve("file"), data);
         SocketChannel client = connect();
@@ -122,7 +122,7 @@ class StreamTest {
     }
 
     @Test
-    void eachDirectionEndsAlone() throws Exception {
+    void eachDirectionShutsDownIndependently() throws Exception {
         overlay.server(() -> List.of(served))
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .bind(80)
@@ -146,7 +146,7 @@ class StreamTest {
     }
 
     @Test
-    void withoutHalfClosureTheEndClosesTheChannel() throws Exception {
+    void withoutHalfClosureEofClosesTheChannel() throws Exception {
         SocketChannel client = connect();
         client.shutdown().sync();
         assertThat(client.isShutdown()).isTrue();
@@ -154,7 +154,7 @@ class StreamTest {
     }
 
     @Test
-    void whoClosesWithoutLingeringResetsTheOther() throws Exception {
+    void closingWithZeroLingerResetsThePeer() throws Exception {
         SocketChannel client = connect();
         client.config().setSoLinger(0);
         served.channel.get();
@@ -166,7 +166,7 @@ class StreamTest {
     }
 
     @Test
-    void closingTheEndpointFailsWhatIsBeingWritten() throws Exception {
+    void closingTheEndpointFailsPendingWrites() throws Exception {
         overlay.server(() -> List.of(served))
                 .childOption(ChannelOption.AUTO_READ, false)
                 .bind(80)
@@ -179,7 +179,7 @@ class StreamTest {
     }
 
     @Test
-    void optionsAreThoseOfASocket() throws Exception {
+    void supportsSocketOptions() throws Exception {
         SocketChannel client = connect();
         assertThat(client.config().isTcpNoDelay()).isTrue();
         assertThat(client.config().getSoLinger()).isEqualTo(-1);

@@ -143,11 +143,11 @@ public final class BufferBudget {
 
     /** Admits a connection to TIME-WAIT unless those already take a sixteenth of the limit, like {@code tcp_max_tw_buckets} on Linux. */
     boolean enterTimeWait() {
-        boolean hasRoom = timeWaiting.get() < limit / 16 / ConnectionMemory.OBJECTS;
-        if (hasRoom) {
+        boolean hasCapacity = timeWaiting.get() < limit / 16 / ConnectionMemory.OBJECT_OVERHEAD;
+        if (hasCapacity) {
             timeWaiting.incrementAndGet();
         }
-        return hasRoom;
+        return hasCapacity;
     }
 
     void leaveTimeWait() {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ConnectionMemory {
     /** The heap taken by a connection's objects and table entries, in bytes. {@code IdleConnectionTest} checks that it is an upper bound. */
-    static final int OBJECTS = 1200;
+    static final int OBJECT_OVERHEAD = 1200;
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -23,7 +23,7 @@ final class ConnectionMemory {
      * The time without progress after which a direction is stalled. It is shorter than the peer's minimum
      * retransmission timeout, so the peer learns of a closed window before it suspects a loss.
      */
-    private static final long STALL = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long STALL_TIMEOUT = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long CHECK_INTERVAL = TimeUnit.SECONDS.toNanos(1);
 
@@ -36,7 +36,7 @@ final class ConnectionMemory {
     /**
      * The stall timeout for out-of-order data. It is longer, because filling the gap may take a retransmission timeout.
      */
-    private static final long GAP_STALL = TimeUnit.SECONDS.toNanos(1);
+    private static final long GAP_STALL_TIMEOUT = TimeUnit.SECONDS.toNanos(1);
 
     private static final long EVICTABLE_AFTER = TimeUnit.SECONDS.toNanos(10);
 
@@ -108,8 +108,8 @@ final class ConnectionMemory {
         }
         int receiving = received.capacity();
         int sending = sender.buffer().capacity();
-        int tracking = sender.flightMemory();
-        int total = OBJECTS + ownerBytes + received.overhead() + receiving + sending + tracking;
+        int tracking = sender.scoreboardMemory();
+        int total = OBJECT_OVERHEAD + ownerBytes + received.overhead() + receiving + sending + tracking;
         int newBulk = bulkPart(receiving) + bulkPart(sending) + bulkPart(tracking);
         int newBasic = isClosed && receiving == 0 ? 0 : total - newBulk;
         if (newBasic != basic || newBulk != bulk) {
@@ -139,13 +139,13 @@ final class ConnectionMemory {
         if (received.size() == 0 && received.gaps() == null) {
             readStallsAt = NEVER;
         } else if (readStallsAt == NEVER || readPosition != receiver.position()) {
-            readStallsAt = nowNanos + (received.size() == 0 ? GAP_STALL : STALL);
+            readStallsAt = nowNanos + (received.size() == 0 ? GAP_STALL_TIMEOUT : STALL_TIMEOUT);
             readPosition = receiver.position();
         }
         if (sender.buffer().size() == 0) {
             sendStallsAt = NEVER;
         } else if (sendStallsAt == NEVER || sendPosition != sender.unacknowledged()) {
-            sendStallsAt = nowNanos + STALL;
+            sendStallsAt = nowNanos + STALL_TIMEOUT;
             sendPosition = sender.unacknowledged();
         }
         if (isStalled && nowNanos < stallsAt()) {
@@ -160,11 +160,11 @@ final class ConnectionMemory {
         return Math.min(readStallsAt, sendStallsAt);
     }
 
-    private void setStalled(boolean isSo) {
-        int held = isSo ? bulk : 0;
-        if (isSo != isStalled || held != stalledBulk) {
-            budget.countStalled(Boolean.compare(isSo, isStalled), held - stalledBulk);
-            isStalled = isSo;
+    private void setStalled(boolean stalled) {
+        int held = stalled ? bulk : 0;
+        if (stalled != isStalled || held != stalledBulk) {
+            budget.countStalled(Boolean.compare(stalled, isStalled), held - stalledBulk);
+            isStalled = stalled;
             stalledBulk = held;
         }
     }
@@ -173,7 +173,7 @@ final class ConnectionMemory {
     void writerStarves(long nowNanos) {
         if (!isWriterStarved) {
             isWriterStarved = true;
-            nextCheck = nowNanos + STALL;
+            nextCheck = nowNanos + STALL_TIMEOUT;
         }
     }
 
@@ -204,7 +204,7 @@ final class ConnectionMemory {
         }
         if (receiver.isPruned() && nowNanos >= nextReminder) {
             nextReminder = nowNanos + REMINDER_INTERVAL;
-            receiver.acknowledgeAtOnce();
+            receiver.acknowledgeImmediately();
         }
         update(false, nowNanos);
         setStalled(nowNanos >= stallsAt());

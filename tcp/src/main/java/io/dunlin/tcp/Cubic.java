@@ -13,24 +13,24 @@ final class Cubic {
     private static final double RENO = 3 * (1 - DECREASE) / (1 + DECREASE);
 
     /** The initial window, in segments (RFC 6928). */
-    private static final int FIRST_SEGMENTS = 10;
+    private static final int INITIAL_SEGMENTS = 10;
 
-    private static final int LEAST_SEGMENTS = 2;
+    private static final int MIN_SEGMENTS = 2;
     private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final double MOST = 1 << 30;
+    private static final double MAX_WINDOW = 1 << 30;
 
-    private final SlowStartExit exit = new SlowStartExit();
+    private final HyStart exit = new HyStart();
     private int segment;
     private double window;
-    private double threshold = MOST;
+    private double threshold = MAX_WINDOW;
 
     /** The window before the last loss (W_max), which the cubic function grows back to. */
-    private double former;
+    private double lastMaxWindow;
 
     /** The start time of the current congestion avoidance epoch, or -1 if it has not started. */
     private long epoch = -1;
 
-    private double secondsToFormer;
+    private double secondsToLastMax;
     private double reno;
 
     /**
@@ -40,7 +40,7 @@ final class Cubic {
      */
     void begin(int segment) {
         this.segment = segment;
-        this.window = (double) FIRST_SEGMENTS * segment;
+        this.window = (double) INITIAL_SEGMENTS * segment;
     }
 
     /** Updates the maximum segment size after a change of the path MTU. */
@@ -63,42 +63,42 @@ final class Cubic {
      * @param bytes the number of newly acknowledged bytes
      * @param acknowledged the cumulative acknowledgment number
      * @param next the next sequence number to send
-     * @param time the RTT sample in nanoseconds, or 0 if there is none
+     * @param rttSample the RTT sample in nanoseconds, or 0 if there is none
      */
-    void arrived(int bytes, int acknowledged, int next, long time, long nowNanos, RoundTrip trip) {
+    void onAck(int bytes, int acknowledged, int next, long rttSample, long nowNanos, RttEstimator rtt) {
         if (isSlowStart()) {
-            int divisor = exit.divisor(acknowledged, next, time);
+            int divisor = exit.divisor(acknowledged, next, rttSample);
             if (divisor > 0) {
-                window = Math.min(MOST, window + (double) bytes / divisor);
+                window = Math.min(MAX_WINDOW, window + (double) bytes / divisor);
                 return;
             }
             threshold = window;
         }
         if (epoch < 0) {
             epoch = nowNanos;
-            former = Math.max(former, window);
-            secondsToFormer = Math.cbrt((former - window) / segment / STEEPNESS);
+            lastMaxWindow = Math.max(lastMaxWindow, window);
+            secondsToLastMax = Math.cbrt((lastMaxWindow - window) / segment / STEEPNESS);
             reno = window;
         }
-        double seconds = (nowNanos - epoch + trip.smoothed()) / NANOS - secondsToFormer;
-        double cubic = former + STEEPNESS * seconds * seconds * seconds * segment;
+        double seconds = (nowNanos - epoch + rtt.smoothed()) / NANOS - secondsToLastMax;
+        double cubic = lastMaxWindow + STEEPNESS * seconds * seconds * seconds * segment;
         double target = Math.clamp(cubic, window, 1.5 * window);
         reno += RENO * bytes * segment / window;
-        window = Math.min(MOST, Math.max(reno, window + (target - window) * bytes / window));
+        window = Math.min(MAX_WINDOW, Math.max(reno, window + (target - window) * bytes / window));
     }
 
     /** Reduces the window after a congestion event. Called at most once per round trip. */
-    void lost() {
-        former = window < former ? window * (1 + DECREASE) / 2 : window;
-        window = Math.max(window * DECREASE, (double) LEAST_SEGMENTS * segment);
+    void onCongestion() {
+        lastMaxWindow = window < lastMaxWindow ? window * (1 + DECREASE) / 2 : window;
+        window = Math.max(window * DECREASE, (double) MIN_SEGMENTS * segment);
         threshold = window;
         epoch = -1;
     }
 
     /** Reduces the window to one segment after a retransmission timeout (RFC 5681 section 3.1). */
-    void timedOut(int underWay) {
-        former = Math.max(former, window);
-        threshold = Math.max(underWay * DECREASE, (double) LEAST_SEGMENTS * segment);
+    void onTimeout(int inFlight) {
+        lastMaxWindow = Math.max(lastMaxWindow, window);
+        threshold = Math.max(inFlight * DECREASE, (double) MIN_SEGMENTS * segment);
         window = segment;
         epoch = -1;
         exit.reset();
@@ -107,8 +107,8 @@ final class Cubic {
     /**
      * Restarts the window after an idle period, because the path's capacity is unknown again (RFC 5681 section 4.1).
      */
-    void idled() {
-        window = Math.min(window, (double) FIRST_SEGMENTS * segment);
+    void onIdle() {
+        window = Math.min(window, (double) INITIAL_SEGMENTS * segment);
         epoch = -1;
         exit.reset();
     }

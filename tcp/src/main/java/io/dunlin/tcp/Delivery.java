@@ -21,10 +21,10 @@ final class Delivery {
     boolean isReordered;
 
     /** The RTT sample from the newest segment that was not retransmitted, in nanoseconds, or 0 if there is none. */
-    long time;
+    long rttSample;
 
     void clear() {
         bytes = 0;
-        time = 0;
+        rttSample = 0;
     }
 }

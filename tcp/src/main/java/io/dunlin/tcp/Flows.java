@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class Flows permits UdpStack, SctpRelay {
     /** The maximum number of unread bytes queued by all flows together. */
-    private static final int MOST_WAITING = 1 << 24;
+    private static final int MAX_QUEUED_BYTES = 1 << 24;
 
     /** The heap used by a flow and its owner's state, in bytes. */
     private static final int FLOW_MEMORY = 512;
@@ -23,15 +23,15 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
 
     final List<IpAddress> addresses;
     private final RandomGenerator random;
-    private final EndsTable<UdpFlow> flows;
+    private final FourTupleTable<UdpFlow> flows;
     private BufferBudget budget = BufferBudget.ofHeap();
-    private int waiting;
+    private int queuedBytes;
     private int charged;
 
     Flows(List<IpAddress> addresses, RandomGenerator random) {
         this.addresses = List.copyOf(addresses);
         this.random = random;
-        this.flows = new EndsTable<>(UdpFlow::ends, random.nextLong());
+        this.flows = new FourTupleTable<>(UdpFlow::ends, random.nextLong());
     }
 
     /**
@@ -75,7 +75,8 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
             throw new IllegalArgumentException(
                     "source " + source + " and target " + target + " must have the same IP version");
         }
-        Ends ends = port == 0 ? free(source, target, targetPort) : new Ends(source, port, target, targetPort);
+        FourTuple ends =
+                port == 0 ? findFreePort(source, target, targetPort) : new FourTuple(source, port, target, targetPort);
         if (ends == null || flows.get(ends) != null || !budget.tryReserveFlow(FLOW_MEMORY)) {
             return null;
         }
@@ -84,10 +85,11 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
         return flow;
     }
 
-    private @Nullable Ends free(IpAddress source, IpAddress target, int targetPort) {
-        int first = random.nextInt(Ports.COUNT);
-        for (int i = 0; i < Ports.COUNT; i++) {
-            var ends = new Ends(source, Ports.FIRST + (first + i) % Ports.COUNT, target, targetPort);
+    private @Nullable FourTuple findFreePort(IpAddress source, IpAddress target, int targetPort) {
+        int first = random.nextInt(EphemeralPorts.COUNT);
+        for (int i = 0; i < EphemeralPorts.COUNT; i++) {
+            var ends = new FourTuple(
+                    source, EphemeralPorts.FIRST + (first + i) % EphemeralPorts.COUNT, target, targetPort);
             if (flows.get(ends) == null && !isTaken(ends.localPort())) {
                 return ends;
             }
@@ -95,7 +97,7 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
         return null;
     }
 
-    void forget(UdpFlow flow) {
+    void remove(UdpFlow flow) {
         flows.remove(flow);
         budget.release(FLOW_MEMORY);
         if (flows.isEmpty()) {
@@ -103,15 +105,16 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
         }
     }
 
-    boolean hasRoom(int more) {
-        int needed = waiting + more;
-        return needed <= charged || needed <= MOST_WAITING && (waiting == 0 || budget.hasBulk(needed - charged));
+    boolean hasCapacity(int more) {
+        int needed = queuedBytes + more;
+        return needed <= charged
+                || needed <= MAX_QUEUED_BYTES && (queuedBytes == 0 || budget.hasBulk(needed - charged));
     }
 
-    void countWaiting(int more) {
-        waiting += more;
-        if (waiting > charged || waiting < charged - 2 * CHARGE_STEP) {
-            charge((waiting / CHARGE_STEP + 1) * CHARGE_STEP);
+    void countQueued(int more) {
+        queuedBytes += more;
+        if (queuedBytes > charged || queuedBytes < charged - 2 * CHARGE_STEP) {
+            charge((queuedBytes / CHARGE_STEP + 1) * CHARGE_STEP);
         }
     }
 
@@ -124,10 +127,10 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     abstract boolean isTaken(int port);
 
     /** Sends a flow's datagram. Returns false if it is too long for an IP packet. */
-    abstract boolean send(Ends ends, ByteBuffer data);
+    abstract boolean send(FourTuple ends, ByteBuffer data);
 
     @Nullable
-    UdpFlow flow(Ends ends) {
+    UdpFlow flow(FourTuple ends) {
         return flows.get(ends);
     }
 
@@ -137,8 +140,8 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
      */
     boolean take(Memory arrived, int sourcePort, int destinationPort, int data, int length) {
         UdpFlow flow = flows.isEmpty() ? null : flows.get(arrived, 0, sourcePort, destinationPort);
-        if (flow != null && flow.hasRoom(length)) {
-            flow.take(arrived.toArray(data, length));
+        if (flow != null && flow.hasCapacity(length)) {
+            flow.enqueue(arrived.toArray(data, length));
         }
         return flow != null;
     }

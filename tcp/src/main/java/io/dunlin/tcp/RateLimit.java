@@ -4,12 +4,12 @@ import java.util.concurrent.TimeUnit;
 
 /** Limits an event to a fixed number of occurrences per second. */
 final class RateLimit {
-    private final int most;
+    private final int maxPerSecond;
     private long second;
     private int count;
 
-    RateLimit(int most) {
-        this.most = most;
+    RateLimit(int maxPerSecond) {
+        this.maxPerSecond = maxPerSecond;
     }
 
     /** Counts an occurrence, and returns whether it is within the limit. */
@@ -17,6 +17,6 @@ final class RateLimit {
         long current = nowNanos / TimeUnit.SECONDS.toNanos(1);
         count = current == second ? count + 1 : 1;
         second = current;
-        return count <= most;
+        return count <= maxPerSecond;
     }
 }

@@ -10,7 +10,7 @@ final class ReceiveBuffer {
     private byte[] ring = Rings.EMPTY;
     private int first;
     private int size;
-    private @Nullable Gaps gaps;
+    private @Nullable OutOfOrderRanges gaps;
 
     /** Returns the number of readable bytes. */
     int size() {
@@ -23,12 +23,12 @@ final class ReceiveBuffer {
 
     /** Returns the heap used in addition to the ring, in bytes. */
     int overhead() {
-        return gaps == null ? 0 : Gaps.MEMORY;
+        return gaps == null ? 0 : OutOfOrderRanges.MEMORY;
     }
 
     /** Returns the out-of-order ranges, or null if there are none. */
     @Nullable
-    Gaps gaps() {
+    OutOfOrderRanges gaps() {
         return gaps == null || gaps.isEmpty() ? null : gaps;
     }
 
@@ -44,7 +44,7 @@ final class ReceiveBuffer {
         int ahead = from - next;
         if (ahead > 0) {
             if (gaps == null) {
-                gaps = new Gaps();
+                gaps = new OutOfOrderRanges();
             }
             if (!gaps.add(from, from + bytes)) {
                 return next;

@@ -21,7 +21,7 @@ final class Receiver {
      * The delayed ACK timeout, equal to the Linux minimum. A reply usually carries the ACK earlier. RFC 9293 section
      * 3.8.6.3 allows up to 500 ms.
      */
-    private static final long DELAY = TimeUnit.MILLISECONDS.toNanos(40);
+    private static final long ACK_DELAY = TimeUnit.MILLISECONDS.toNanos(40);
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -36,7 +36,7 @@ final class Receiver {
 
     // Pruned data stays in the sender's kernel, so windows start smaller and grow later while many connections are
     // stalled.
-    private static final int CAUTIOUS_FIRST_WINDOW = 1 << 15;
+    private static final int CAUTIOUS_INITIAL_WINDOW = 1 << 15;
     private static final int CAUTIOUS_WINDOWS_PER_RAISE = 32;
 
     private final ReceiveBuffer buffer = new ReceiveBuffer();
@@ -82,7 +82,7 @@ final class Receiver {
 
     Receiver(BufferBudget budget) {
         this.budget = budget;
-        int first = budget.hasManyStalled() ? CAUTIOUS_FIRST_WINDOW : TcpStack.FIRST_WINDOW;
+        int first = budget.hasManyStalled() ? CAUTIOUS_INITIAL_WINDOW : TcpStack.INITIAL_WINDOW;
         this.limit = Math.clamp(budget.share(0), minLimit, first);
     }
 
@@ -134,7 +134,7 @@ final class Receiver {
     }
 
     /** Returns the window to advertise in an initial SYN. */
-    int firstWindow() {
+    int initialWindow() {
         return Math.min(limit, 0xffff);
     }
 
@@ -157,11 +157,11 @@ final class Receiver {
      */
     boolean isBehindStaleEdge(Segment segment) {
         int behind = committed - segment.sequence;
-        return behind > 0 && behind < (hasRetracted ? TcpStack.MOST_WINDOW : 1 << shift);
+        return behind > 0 && behind < (hasRetracted ? TcpStack.MAX_WINDOW : 1 << shift);
     }
 
     @Nullable
-    Gaps gaps() {
+    OutOfOrderRanges gaps() {
         return buffer.gaps();
     }
 
@@ -176,7 +176,7 @@ final class Receiver {
     // ------------------------------------------------------------------ incoming segments
 
     /** Stores the part of a segment's data that lies within the window and fits the memory budget. */
-    void take(Segment segment, long nowNanos) {
+    void receive(Segment segment, long nowNanos) {
         int from = segment.sequence;
         int to = from + segment.dataLength;
         if (!Sequence.isAfter(to, next)) {
@@ -244,12 +244,12 @@ final class Receiver {
             unacknowledged += sequence - committed;
             committed = sequence;
             isImmediate |= unacknowledged >= 2 * segment; // RFC 5681 section 4.2
-            due = due == NEVER ? nowNanos + DELAY : due;
+            due = due == NEVER ? nowNanos + ACK_DELAY : due;
         }
     }
 
     /** Consumes the peer's FIN. It must be next in sequence, and no data may be provisional. */
-    void takeEnd() {
+    void receiveFin() {
         committed = ++next;
         edge = Sequence.later(edge, next);
         promised = Sequence.later(promised, edge);
@@ -257,14 +257,14 @@ final class Receiver {
     }
 
     /** Makes the next acknowledgment due immediately. */
-    void acknowledgeAtOnce() {
+    void acknowledgeImmediately() {
         isImmediate = true;
     }
 
     /** Delays the next acknowledgment, so that it is piggybacked on data that is about to be sent. */
     void acknowledgeWithData(long nowNanos) {
         isImmediate = false;
-        due = nowNanos + DELAY;
+        due = nowNanos + ACK_DELAY;
     }
 
     // ------------------------------------------------------------------ memory
@@ -305,7 +305,7 @@ final class Receiver {
         } else {
             buffer.truncate(buffer.size()); // RFC 2018 section 8 allows discarding out-of-order data
         }
-        limit = Math.max(minLimit, Math.min(limit / 2, TcpStack.FIRST_WINDOW));
+        limit = Math.max(minLimit, Math.min(limit / 2, TcpStack.INITIAL_WINDOW));
     }
 
     /** Discards everything, because the connection is aborted. */
@@ -355,7 +355,7 @@ final class Receiver {
             readSinceRaise = 0;
         }
         if (isRaised || buffer.capacity() > minLimit && budget.isUnderPressure()) {
-            int wanted = Math.min(isRaised ? 2 * limit : limit, TcpStack.MOST_WINDOW);
+            int wanted = Math.min(isRaised ? 2 * limit : limit, TcpStack.MAX_WINDOW);
             limit = Math.clamp(budget.share(buffer.capacity()), minLimit, wanted);
             if (edge - position() <= limit) {
                 buffer.shrinkTo(limit);
@@ -380,7 +380,7 @@ final class Receiver {
      *
      * @param isSyn whether the segment is a SYN, whose window is not scaled
      */
-    int tell(boolean isSyn) {
+    int advertiseWindow(boolean isSyn) {
         unacknowledged = 0;
         isImmediate = false;
         due = NEVER;
@@ -398,7 +398,7 @@ final class Receiver {
     }
 
     /** Clears the duplicate range after it has been reported. */
-    void forgetDuplicate() {
+    void clearDuplicate() {
         duplicateLeft = duplicateRight;
     }
 }

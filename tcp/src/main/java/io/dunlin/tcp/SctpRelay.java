@@ -21,7 +21,7 @@ public final class SctpRelay extends Flows {
     private static final int HOP_LIMIT = 64;
 
     /** The maximum length of an IP packet, in bytes. */
-    private static final int MOST_BYTES = 65_535;
+    private static final int MAX_PACKET = 65_535;
 
     private final int mtu;
     private final Fragmenter fragmenter;
@@ -60,9 +60,9 @@ public final class SctpRelay extends Flows {
      * @param data a {@linkplain SctpPacket#isRight valid} SCTP packet, which is modified in place
      */
     @Override
-    boolean send(Ends ends, ByteBuffer data) {
+    boolean send(FourTuple ends, ByteBuffer data) {
         int length = data.remaining();
-        if (length > MOST_BYTES - IpHeader.length(ends.remote())) {
+        if (length > MAX_PACKET - IpHeader.length(ends.remote())) {
             return false; // The packet arrived over IPv4, whose shorter header allows a longer payload.
         }
         SctpPacket.lead(data, ends.localPort(), ends.remotePort());

@@ -79,10 +79,10 @@ final class Segment {
             dataLength += batch.length(next);
             next = batch.next(next);
         }
-        return batch.isChecksumPartial(index) || isChecksumRight(memory, ip, at, length);
+        return batch.isChecksumPartial(index) || isChecksumValid(memory, ip, at, length);
     }
 
-    static boolean isChecksumRight(Memory packet, int ip, int at, int length) {
+    static boolean isChecksumValid(Memory packet, int ip, int at, int length) {
         return InternetChecksum.isRight(InternetChecksum.pseudoHeader(packet, ip, IpProtocol.TCP, length)
                 + InternetChecksum.sum(packet, at, length));
     }

@@ -14,10 +14,10 @@ final class SegmentOptions {
     static final int TIMESTAMPS = 8;
 
     /** The number of SACK blocks that fit into a header without other options. */
-    private static final int MOST_BLOCKS = 4;
+    private static final int MAX_SACK_BLOCKS = 4;
 
     /** The maximum window scale. Larger values are clamped to it (RFC 7323 section 2.3). */
-    private static final int MOST_SHIFT = 14;
+    private static final int MAX_WINDOW_SHIFT = 14;
 
     private static final int BLOCK_BYTES = 8;
 
@@ -32,8 +32,8 @@ final class SegmentOptions {
     int timestamp;
     int echo;
     int blocks;
-    final int[] left = new int[MOST_BLOCKS];
-    final int[] right = new int[MOST_BLOCKS];
+    final int[] left = new int[MAX_SACK_BLOCKS];
+    final int[] right = new int[MAX_SACK_BLOCKS];
 
     /**
      * Parses the options, and stops at the first malformed one.
@@ -70,10 +70,12 @@ final class SegmentOptions {
     private void read(Memory packet, int option, int kind, int length) {
         switch (kind) {
             case TcpHeader.OPTION_MSS -> maximumSegment = length == 4 ? packet.u16(option + 2) : 0;
-            case WINDOW_SCALE -> windowShift = length == 3 ? Math.min(packet.u8(option + 2), MOST_SHIFT) : -1;
+            case WINDOW_SCALE -> windowShift = length == 3 ? Math.min(packet.u8(option + 2), MAX_WINDOW_SHIFT) : -1;
             case SACK_PERMITTED -> isSackPermitted = true;
             case SACK -> {
-                for (int i = option + 2; i + BLOCK_BYTES <= option + length && blocks < MOST_BLOCKS; i += BLOCK_BYTES) {
+                for (int i = option + 2;
+                        i + BLOCK_BYTES <= option + length && blocks < MAX_SACK_BLOCKS;
+                        i += BLOCK_BYTES) {
                     left[blocks] = packet.i32(i);
                     right[blocks] = packet.i32(i + 4);
                     blocks++;

@@ -5,21 +5,21 @@ import java.util.concurrent.TimeUnit;
 /** The effective maximum segment size of a connection: the peer's MSS, or less if the path MTU is smaller. */
 final class SegmentSize {
     /** The fallback size, which fits every IPv6 path and equals Linux's tcp_base_mss. */
-    private static final int SAFE = 1024;
+    private static final int BASE_MSS = 1024;
 
     /** The number of consecutive timeouts after which a path MTU black hole is assumed (RFC 4821 section 7.7). */
-    private static final int BLACK_HOLE = 3;
+    private static final int BLACK_HOLE_RETRIES = 3;
 
     /** How long a reduced size is kept before the full size is tried again (RFC 8899 section 5.1.1). */
-    private static final long MEMORY = TimeUnit.MINUTES.toNanos(10);
+    private static final long RAISE_INTERVAL = TimeUnit.MINUTES.toNanos(10);
 
-    private int most;
+    private int maxBytes;
     private int bytes;
     private long narrowedAt;
 
-    void begin(int most) {
-        this.most = most;
-        this.bytes = most;
+    void begin(int maxBytes) {
+        this.maxBytes = maxBytes;
+        this.bytes = maxBytes;
     }
 
     int bytes() {
@@ -40,15 +40,15 @@ final class SegmentSize {
      * Applies black hole detection after {@code retries} consecutive timeouts. Returns whether the size was reduced.
      */
     boolean timedOut(int retries, long nowNanos) {
-        return retries == BLACK_HOLE && narrow(SAFE, nowNanos);
+        return retries == BLACK_HOLE_RETRIES && narrow(BASE_MSS, nowNanos);
     }
 
     /** Restores the original size if the reduction has expired. Returns whether the size changed. */
     boolean widen(long nowNanos) {
-        if (bytes == most || nowNanos - narrowedAt < MEMORY) {
+        if (bytes == maxBytes || nowNanos - narrowedAt < RAISE_INTERVAL) {
             return false;
         }
-        bytes = most;
+        bytes = maxBytes;
         return true;
     }
 }

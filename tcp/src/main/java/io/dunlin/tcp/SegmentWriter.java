@@ -11,7 +11,7 @@ import io.dunlin.vxlan.wire.TcpHeader;
 final class SegmentWriter {
     private static final int HOP_LIMIT = 64;
     private static final int WINDOW = 14;
-    private static final int MOST_HEADERS = 40 + 60;
+    private static final int MAX_HEADERS = 40 + 60;
 
     private final Outlet outlet;
     private Memory packet = Memory.of(new byte[0]);
@@ -24,7 +24,7 @@ final class SegmentWriter {
     }
 
     /** Starts a packet, and positions the writer at the TCP options. */
-    SegmentWriter begin(Ends ends) {
+    SegmentWriter begin(FourTuple ends) {
         packet = outlet.memory();
         start = outlet.start();
         at = start + IpHeader.length(ends.local()) + TcpHeader.LENGTH;
@@ -57,7 +57,7 @@ final class SegmentWriter {
 
     /** Completes the headers, and sends one segment with the given bytes of a buffer. */
     void send(
-            Ends ends,
+            FourTuple ends,
             int flags,
             int sequence,
             int acknowledgment,
@@ -74,7 +74,7 @@ final class SegmentWriter {
      * @param segment the maximum segment size, in bytes
      */
     void send(
-            Ends ends,
+            FourTuple ends,
             int flags,
             int sequence,
             int acknowledgment,
@@ -85,7 +85,7 @@ final class SegmentWriter {
             int segment) {
         int tcp = start + IpHeader.length(ends.local());
         int headerLength = at - tcp;
-        if (at - start > MOST_HEADERS || (headerLength & 3) != 0) {
+        if (at - start > MAX_HEADERS || (headerLength & 3) != 0) {
             throw new IllegalStateException("invalid TCP header length of " + headerLength + " bytes");
         }
         int length = headerLength + bytes;

@@ -24,13 +24,13 @@ final class SendBuffer {
         return size;
     }
 
-    int room() {
+    int remaining() {
         return limit - size;
     }
 
     /** Appends as many bytes as fit, and returns their number. */
     int write(byte[] from, int at, int bytes) {
-        int taken = Math.min(bytes, room());
+        int taken = Math.min(bytes, remaining());
         if (taken > 0) {
             if (size + taken > ring.length) {
                 resize(Rings.capacityFor(size + taken));

@@ -17,7 +17,7 @@ final class SendTimer {
         /** The RACK reordering timer, for a segment that may only have been reordered (RFC 8985 section 6.3). */
         REORDERING,
         /** The persist timer, which probes a zero window (RFC 9293 section 3.8.6.1). */
-        ROOM,
+        PERSIST,
         /**
          * The override timeout of silly window avoidance, after which data is sent into a small window anyway (RFC 9293
          * section 3.8.6.2.1, rule 4).
@@ -40,7 +40,7 @@ final class SendTimer {
 
     /** Returns whether the timer is waiting for the peer's window rather than for an acknowledgment. */
     boolean isForWindow() {
-        return reason == Reason.ROOM || reason == Reason.OVERRIDE;
+        return reason == Reason.PERSIST || reason == Reason.OVERRIDE;
     }
 
     long due() {
@@ -48,7 +48,7 @@ final class SendTimer {
     }
 
     /** Clears the timer and returns its purpose if it has expired. Otherwise returns {@code NOTHING}. */
-    Reason take(long nowNanos) {
+    Reason poll(long nowNanos) {
         if (nowNanos < due) {
             return Reason.NOTHING;
         }

@@ -7,7 +7,7 @@ package io.dunlin.tcp;
 final class SendWindow {
     private int shift;
     private int bytes;
-    private int widest;
+    private int maxWindow;
     private int sequence;
     private int acknowledgment;
 
@@ -18,7 +18,7 @@ final class SendWindow {
     }
 
     /** Updates the window from a segment, unless the segment is older than the last update. */
-    void take(Segment segment) {
+    void update(Segment segment) {
         if (Sequence.isBefore(sequence, segment.sequence)
                 || Sequence.isAfter(segment.acknowledgment, acknowledgment)
                 || sequence == segment.sequence && !Sequence.isBefore(segment.acknowledgment, acknowledgment)) {
@@ -36,7 +36,7 @@ final class SendWindow {
 
     private void set(Segment segment, int window) {
         bytes = window;
-        widest = Math.max(widest, window);
+        maxWindow = Math.max(maxWindow, window);
         sequence = segment.sequence;
         acknowledgment = segment.acknowledgment;
     }
@@ -46,7 +46,7 @@ final class SendWindow {
     }
 
     /** Returns the largest window that the peer has advertised. */
-    int widest() {
-        return widest;
+    int maxWindow() {
+        return maxWindow;
     }
 }

@@ -13,18 +13,18 @@ final class Sender {
      * The number of consecutive timeouts after which the connection fails. That takes about 15 minutes, as with Linux's
      * tcp_retries2.
      */
-    private static final int MOST_RETRIES = 15;
+    private static final int MAX_RETRIES = 15;
 
     /**
      * The number of SYN retransmissions after which a handshake fails. That takes about two minutes, as with Linux's
      * tcp_syn_retries.
      */
-    private static final int MOST_SYN_RETRIES = 6;
+    private static final int MAX_SYN_RETRIES = 6;
 
     /** The longest time for which a receiver is assumed to delay an ACK (RFC 8985 section 7.2). */
-    private static final long LONGEST_DELAY = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long MAX_ACK_DELAY = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private static final int ENOUGH_BEHIND_GAP = 3;
+    private static final int DUP_THRESHOLD = 3;
 
     /** The upper end of the range that RFC 9293 section 3.8.6.2.1 recommends. */
     private static final long MAX_OVERRIDE_TIMEOUT = TimeUnit.SECONDS.toNanos(1);
@@ -35,25 +35,25 @@ final class Sender {
      */
     private static final int MIN_AVERAGE_SEGMENT = 32;
 
-    private final Output output;
+    private final SegmentOutput output;
     private final BufferBudget budget;
     private final SendBuffer buffer = new SendBuffer(TcpStack.SEND_BUFFER);
-    private final Flight flight = new Flight();
+    private final Scoreboard scoreboard = new Scoreboard();
     private final Delivery delivery = new Delivery();
-    private final RoundTrip trip = new RoundTrip();
+    private final RttEstimator rtt = new RttEstimator();
     private final Cubic cubic = new Cubic();
     private final SendWindow window = new SendWindow();
     private final SendTimer timer = new SendTimer();
     private final SegmentSize size = new SegmentSize();
-    private final TailProbe probe = new TailProbe();
-    private final CongestionMarks marks;
+    private final TailLossProbe probe = new TailLossProbe();
+    private final EcnState ecn;
 
     private int unacknowledged;
     private int next;
-    private boolean isImmediate;
-    private boolean isEnding;
-    private boolean isEndSent;
-    private boolean hasSelective;
+    private boolean isNoDelay;
+    private boolean isFinQueued;
+    private boolean isFinSent;
+    private boolean isSackEnabled;
 
     /** The recovery point. Losses detected before it is acknowledged belong to the same congestion event. */
     private int roundEnd;
@@ -67,9 +67,9 @@ final class Sender {
 
     private int retries;
 
-    Sender(Output output, CongestionMarks marks, BufferBudget budget) {
+    Sender(SegmentOutput output, EcnState ecn, BufferBudget budget) {
         this.output = output;
-        this.marks = marks;
+        this.ecn = ecn;
         this.budget = budget;
     }
 
@@ -80,7 +80,7 @@ final class Sender {
         unacknowledged = initial;
         next = initial + 1;
         delivery.highest = initial;
-        flight.add(initial, next, Flight.SYN, nowNanos);
+        scoreboard.add(initial, next, Scoreboard.SYN, nowNanos);
         output.sendSyn(initial);
         arm(nowNanos);
     }
@@ -89,15 +89,15 @@ final class Sender {
      * Completes the handshake after the SYN was acknowledged, so that data can be sent.
      *
      * @param segment the maximum segment size, in bytes
-     * @param isSelective whether SACK was negotiated
+     * @param hasSack whether SACK was negotiated
      */
-    void established(int segment, boolean isSelective, long nowNanos) {
+    void established(int segment, boolean hasSack, long nowNanos) {
         size.begin(segment);
-        this.hasSelective = isSelective;
+        this.isSackEnabled = hasSack;
         cubic.begin(segment);
-        flight.acknowledge(next, nowNanos, 0, delivery);
-        if (delivery.time > 0) {
-            trip.measure(delivery.time);
+        scoreboard.acknowledge(next, nowNanos, 0, delivery);
+        if (delivery.rttSample > 0) {
+            rtt.measure(delivery.rttSample);
         }
         delivery.clear();
         unacknowledged = next;
@@ -107,13 +107,13 @@ final class Sender {
 
     // ------------------------------------------------------------------ application calls
 
-    /** Buffers bytes without consulting the budget, because the caller has checked {@link #room}. */
+    /** Buffers bytes without consulting the budget, because the caller has checked {@link #writableBytes}. */
     int write(byte[] from, int at, int bytes) {
-        return isEnding ? 0 : buffer.write(from, at, bytes);
+        return isFinQueued ? 0 : buffer.write(from, at, bytes);
     }
 
     /** Returns how many more bytes may be buffered. */
-    int room() {
+    int writableBytes() {
         return Math.max(0, limit() - buffer.size());
     }
 
@@ -127,7 +127,7 @@ final class Sender {
         if (!budget.isUnderPressure()) {
             return share;
         }
-        if (flight.count() > MIN_AVERAGE_SEGMENT + buffer.size() / MIN_AVERAGE_SEGMENT) {
+        if (scoreboard.count() > MIN_AVERAGE_SEGMENT + buffer.size() / MIN_AVERAGE_SEGMENT) {
             return 0;
         }
         int wanted = Math.clamp(window.bytes(), Rings.MIN_CAPACITY, share);
@@ -138,8 +138,8 @@ final class Sender {
         return buffer;
     }
 
-    int flightMemory() {
-        return flight.memory();
+    int scoreboardMemory() {
+        return scoreboard.memory();
     }
 
     /** Releases the memory that the buffered data does not need. */
@@ -149,30 +149,30 @@ final class Sender {
     }
 
     boolean hasSpareMemory() {
-        return buffer.isSpare() || flight.isSpare();
+        return buffer.isSpare() || scoreboard.isSpare();
     }
 
     void releaseMemory() {
         if (buffer.isSpare()) {
             buffer.clear();
         }
-        if (flight.isSpare()) {
-            flight.release();
+        if (scoreboard.isSpare()) {
+            scoreboard.release();
         }
     }
 
     /** Sets whether Nagle's algorithm is disabled (TCP_NODELAY). */
-    void immediate(boolean isSo) {
-        isImmediate = isSo;
+    void setNoDelay(boolean enabled) {
+        isNoDelay = enabled;
     }
 
     /** Closes the sending direction. A FIN follows the buffered data. */
     void end() {
-        isEnding = true;
+        isFinQueued = true;
     }
 
-    boolean isEndAcknowledged() {
-        return isEndSent && unacknowledged == next;
+    boolean isFinAcknowledged() {
+        return isFinSent && unacknowledged == next;
     }
 
     int unacknowledged() {
@@ -195,22 +195,22 @@ final class Sender {
     /** Reduces the segment size to fit a smaller path MTU, and retransmits the outstanding data. */
     void shrink(int smaller, long nowNanos) {
         if (size.narrow(smaller, nowNanos)) {
-            recut(nowNanos);
+            resegment(nowNanos);
             transmit(nowNanos);
         }
     }
 
-    private void recut(long nowNanos) {
+    private void resegment(long nowNanos) {
         cubic.segment(size.bytes());
-        flight.recut(next, size.bytes(), nowNanos);
+        scoreboard.resegment(next, size.bytes(), nowNanos);
     }
 
     // ------------------------------------------------------------------ sending
 
     /** Sends as much as the windows and the outlet currently allow. */
     void transmit(long nowNanos) {
-        if (flight.isEmpty() && lastSent > 0 && nowNanos - lastSent > trip.timeout()) {
-            cubic.idled();
+        if (scoreboard.isEmpty() && lastSent > 0 && nowNanos - lastSent > rtt.timeout()) {
+            cubic.onIdle();
         }
         if (size.widen(nowNanos)) {
             cubic.segment(size.bytes());
@@ -223,14 +223,14 @@ final class Sender {
     }
 
     private boolean sendOne(long nowNanos) {
-        int lost = flight.firstLost();
-        int bytes = lost >= 0 ? flight.end(lost) - flight.start(lost) : nextBytes();
-        boolean isEnd = lost < 0 && bytes == 0 && mayEnd();
-        if (bytes == 0 && !isEnd) {
+        int lost = scoreboard.firstLost();
+        int bytes = lost >= 0 ? scoreboard.end(lost) - scoreboard.start(lost) : nextBytes();
+        boolean isFin = lost < 0 && bytes == 0 && maySendFin();
+        if (bytes == 0 && !isFin) {
             isLimited = false;
             return false;
         }
-        if (flight.underWay() > 0 && flight.underWay() + bytes > cubic.window()) {
+        if (scoreboard.inFlight() > 0 && scoreboard.inFlight() + bytes > cubic.window()) {
             isLimited = true;
             return false;
         }
@@ -240,24 +240,24 @@ final class Sender {
             return false;
         }
         if (lost >= 0) {
-            sendAgain(lost, nowNanos);
-        } else if (isEnd) {
-            sendEnd(nowNanos);
+            retransmit(lost, nowNanos);
+        } else if (isFin) {
+            sendFin(nowNanos);
         } else {
-            sendNew(bytes == size.bytes() ? whole(segments) : bytes, nowNanos);
+            sendNew(bytes == size.bytes() ? fullSegmentBytes(segments) : bytes, nowNanos);
         }
         return true;
     }
 
     /** Returns the total length of the full segments that may be sent now, which is at least one segment. */
-    private int whole(int most) {
+    private int fullSegmentBytes(int maxSegments) {
         int open = Math.min(unsent(), unacknowledged + window.bytes() - next);
-        int free = cubic.window() - flight.underWay();
-        return size.bytes() * Math.clamp(Math.min(open, free) / size.bytes(), 1, most);
+        int free = cubic.window() - scoreboard.inFlight();
+        return size.bytes() * Math.clamp(Math.min(open, free) / size.bytes(), 1, maxSegments);
     }
 
     private int unsent() {
-        return isEndSent ? 0 : buffer.size() - (next - unacknowledged);
+        return isFinSent ? 0 : buffer.size() - (next - unacknowledged);
     }
 
     /** Returns the length of the next new segment, or 0 if there is none or it must wait. */
@@ -270,14 +270,14 @@ final class Sender {
         }
         // Nagle's algorithm and silly window avoidance delay small segments (RFC 9293 sections 3.7.4 and 3.8.6.2.1).
         boolean isWorthIt = bytes == size.bytes()
-                || bytes == unsent && (isImmediate || isEnding || flight.isEmpty())
-                || 2 * bytes >= window.widest()
+                || bytes == unsent && (isNoDelay || isFinQueued || scoreboard.isEmpty())
+                || 2 * bytes >= window.maxWindow()
                 || isOverriding;
         return isWorthIt ? bytes : 0;
     }
 
-    private boolean mayEnd() {
-        return isEnding && !isEndSent && unsent() == 0 && unacknowledged + window.bytes() - next >= 0;
+    private boolean maySendFin() {
+        return isFinQueued && !isFinSent && unsent() == 0 && unacknowledged + window.bytes() - next >= 0;
     }
 
     private void sendNew(int bytes, long nowNanos) {
@@ -287,32 +287,32 @@ final class Sender {
         int end = next + bytes;
         while (next != end) {
             int to = next + Math.min(size.bytes(), end - next);
-            flight.add(next, to, 0, nowNanos);
+            scoreboard.add(next, to, 0, nowNanos);
             next = to;
         }
     }
 
-    private void sendEnd(long nowNanos) {
+    private void sendFin(long nowNanos) {
         output.send(TcpHeader.FLAG_ACK | TcpHeader.FLAG_FIN, next);
-        flight.add(next, next + 1, Flight.FIN, nowNanos);
+        scoreboard.add(next, next + 1, Scoreboard.FIN, nowNanos);
         next++;
-        isEndSent = true;
+        isFinSent = true;
     }
 
-    private void sendAgain(int index, long nowNanos) {
-        int start = flight.start(index);
-        switch (flight.kind(index)) {
-            case Flight.SYN -> output.sendSyn(start);
-            case Flight.FIN -> output.send(TcpHeader.FLAG_ACK | TcpHeader.FLAG_FIN, start);
+    private void retransmit(int index, long nowNanos) {
+        int start = scoreboard.start(index);
+        switch (scoreboard.kind(index)) {
+            case Scoreboard.SYN -> output.sendSyn(start);
+            case Scoreboard.FIN -> output.send(TcpHeader.FLAG_ACK | TcpHeader.FLAG_FIN, start);
             default ->
                 output.send(
                         TcpHeader.FLAG_ACK | TcpHeader.FLAG_PSH,
                         start,
                         buffer,
                         start - unacknowledged,
-                        flight.end(index) - start);
+                        scoreboard.end(index) - start);
         }
-        flight.sentAgain(index, nowNanos);
+        scoreboard.markRetransmitted(index, nowNanos);
     }
 
     // ------------------------------------------------------------------ incoming acknowledgments
@@ -322,45 +322,45 @@ final class Sender {
      *
      * @return whether it acknowledges new data
      */
-    boolean acknowledge(Segment answer, long nowNanos) {
-        int acknowledged = answer.acknowledgment;
+    boolean acknowledge(Segment ack, long nowNanos) {
+        int acknowledged = ack.acknowledgment;
         boolean isNew = Sequence.isAfter(acknowledged, unacknowledged);
         delivery.clear();
-        flight.acknowledge(acknowledged, nowNanos, trip.least(), delivery);
+        scoreboard.acknowledge(acknowledged, nowNanos, rtt.minRtt(), delivery);
         if (isNew) {
             buffer.drop(Math.min(acknowledged - unacknowledged, buffer.size()));
             unacknowledged = acknowledged;
             shrinkToShare();
-            trip.forgetBackoff();
+            rtt.resetBackoff();
             retries = 0;
         }
-        boolean isDuplicate = hasSelective
-                && flight.acknowledge(answer.options, unacknowledged, next, nowNanos, trip.least(), delivery);
+        boolean isDuplicate = isSackEnabled
+                && scoreboard.acknowledge(ack.options, unacknowledged, next, nowNanos, rtt.minRtt(), delivery);
         if (isDuplicate) {
-            trip.raisePatience(); // The retransmission was spurious: the segment was only reordered.
+            rtt.widenReorderingWindow(); // The retransmission was spurious: the segment was only reordered.
         }
-        if (delivery.time > 0) {
-            trip.measure(delivery.time);
+        if (delivery.rttSample > 0) {
+            rtt.measure(delivery.rttSample);
         }
-        if (probe.hasMended(acknowledged, isNew, isDuplicate, answer.options.blocks) && !isInRound) {
-            cubic.lost();
+        if (probe.hasRepairedLoss(acknowledged, isNew, isDuplicate, ack.options.blocks) && !isInRound) {
+            cubic.onCongestion();
         }
         if (isInRound && !Sequence.isBefore(acknowledged, roundEnd)) {
             isInRound = false;
             isRecovering = false;
         }
-        if (marks.isCongested(answer, next) && !isInRound) {
-            cubic.lost();
+        if (ecn.isCongested(ack, next) && !isInRound) {
+            cubic.onCongestion();
         }
         long wait = findLost(nowNanos);
         if (delivery.bytes > 0 && !isRecovering && isLimited) {
-            cubic.arrived(delivery.bytes, acknowledged, next, delivery.time, nowNanos, trip);
+            cubic.onAck(delivery.bytes, acknowledged, next, delivery.rttSample, nowNanos, rtt);
         }
-        if (isNew || delivery.bytes > 0 || timer.isFor(Reason.ROOM)) {
+        if (isNew || delivery.bytes > 0 || timer.isFor(Reason.PERSIST)) {
             timer.clear();
         }
         transmit(nowNanos);
-        if (wait > 0 && !flight.isEmpty()) {
+        if (wait > 0 && !scoreboard.isEmpty()) {
             timer.set(Reason.REORDERING, nowNanos + wait);
         }
         return isNew;
@@ -382,15 +382,15 @@ final class Sender {
      * are none.
      */
     private long findLost(long nowNanos) {
-        if (delivery.newestSent < 0 || flight.isEmpty()) {
+        if (delivery.newestSent < 0 || scoreboard.isEmpty()) {
             return 0;
         }
-        long latest = delivery.time > 0 ? delivery.time : trip.smoothed();
-        boolean isSure = !delivery.isReordered && (isRecovering || flight.arrivedBehindGap() >= ENOUGH_BEHIND_GAP);
-        long wait = flight.findLost(delivery, latest + (isSure ? 0 : trip.patience()), nowNanos);
-        if (flight.hasLost() && !isInRound) {
-            if (!marks.isInRound()) {
-                cubic.lost();
+        long latest = delivery.rttSample > 0 ? delivery.rttSample : rtt.smoothed();
+        boolean isSure = !delivery.isReordered && (isRecovering || scoreboard.sackedCount() >= DUP_THRESHOLD);
+        long wait = scoreboard.findLost(delivery, latest + (isSure ? 0 : rtt.reorderingWindow()), nowNanos);
+        if (scoreboard.hasLost() && !isInRound) {
+            if (!ecn.isInRound()) {
+                cubic.onCongestion();
             }
             beginRound();
             isRecovering = true;
@@ -410,25 +410,25 @@ final class Sender {
     }
 
     private void arm(long nowNanos) {
-        if (flight.isEmpty()) {
-            boolean isStuck = !isAwaitingOutlet && (unsent() > 0 || isEnding && !isEndSent);
+        if (scoreboard.isEmpty()) {
+            boolean isStuck = !isAwaitingOutlet && (unsent() > 0 || isFinQueued && !isFinSent);
             if (!isStuck) {
                 timer.clear();
             } else if (window.bytes() > 0) {
                 if (!timer.isFor(Reason.OVERRIDE)) {
-                    timer.set(Reason.OVERRIDE, nowNanos + Math.min(trip.timeout(), MAX_OVERRIDE_TIMEOUT));
+                    timer.set(Reason.OVERRIDE, nowNanos + Math.min(rtt.timeout(), MAX_OVERRIDE_TIMEOUT));
                 }
-            } else if (!timer.isFor(Reason.ROOM)) {
-                timer.set(Reason.ROOM, nowNanos + trip.timeout());
+            } else if (!timer.isFor(Reason.PERSIST)) {
+                timer.set(Reason.PERSIST, nowNanos + rtt.timeout());
             }
             return;
         }
         if (!timer.isFor(Reason.NOTHING) && !timer.isForWindow()) {
             return;
         }
-        long timeout = trip.timeout();
-        long early = 2 * trip.smoothed() + (flight.end(0) == next ? LONGEST_DELAY : 0);
-        boolean isProbe = hasSelective && !isInRound && !probe.isUnderWay() && trip.isKnown() && early < timeout;
+        long timeout = rtt.timeout();
+        long early = 2 * rtt.smoothed() + (scoreboard.end(0) == next ? MAX_ACK_DELAY : 0);
+        boolean isProbe = isSackEnabled && !isInRound && !probe.isInFlight() && rtt.isKnown() && early < timeout;
         timer.set(isProbe ? Reason.PROBE : Reason.TIMEOUT, nowNanos + (isProbe ? early : timeout));
     }
 
@@ -438,14 +438,14 @@ final class Sender {
      * @return false if the retransmission limit is exceeded, so that the connection must fail
      */
     boolean tick(long nowNanos) {
-        switch (timer.take(nowNanos)) {
+        switch (timer.poll(nowNanos)) {
             case NOTHING -> {}
             case TIMEOUT -> {
                 return timeOut(nowNanos);
             }
             case PROBE -> {
                 probe(nowNanos);
-                timer.set(Reason.TIMEOUT, nowNanos + trip.timeout());
+                timer.set(Reason.TIMEOUT, nowNanos + rtt.timeout());
             }
             case REORDERING -> {
                 long wait = findLost(nowNanos);
@@ -458,44 +458,44 @@ final class Sender {
                 isOverriding = true;
                 transmit(nowNanos);
             }
-            case ROOM -> {
-                if (++retries > MOST_RETRIES) {
+            case PERSIST -> {
+                if (++retries > MAX_RETRIES) {
                     return false;
                 }
                 // A zero window probe uses an old sequence number, which the peer must acknowledge (RFC 9293 section
                 // 3.10.7.4).
                 output.send(TcpHeader.FLAG_ACK, unacknowledged - 1);
-                trip.backOff();
-                timer.set(Reason.ROOM, nowNanos + trip.timeout());
+                rtt.backOff();
+                timer.set(Reason.PERSIST, nowNanos + rtt.timeout());
             }
         }
         return true;
     }
 
     private boolean timeOut(long nowNanos) {
-        boolean isSyn = flight.kind(0) == Flight.SYN;
-        if (++retries > (isSyn ? MOST_SYN_RETRIES : MOST_RETRIES)) {
+        boolean isSyn = scoreboard.kind(0) == Scoreboard.SYN;
+        if (++retries > (isSyn ? MAX_SYN_RETRIES : MAX_RETRIES)) {
             return false;
         }
-        trip.backOff();
+        rtt.backOff();
         if (isSyn) {
-            sendAgain(0, nowNanos);
+            retransmit(0, nowNanos);
             arm(nowNanos);
             return true;
         }
-        if (flight.isThrownAway()) {
-            flight.forgetArrived();
+        if (scoreboard.hasReneged()) {
+            scoreboard.clearSacked();
         }
         if (!isInRound || retries == 1) {
-            cubic.timedOut(flight.underWay());
+            cubic.onTimeout(scoreboard.inFlight());
         }
         if (size.timedOut(retries, nowNanos)) {
-            recut(nowNanos);
+            resegment(nowNanos);
         }
-        flight.loseAll();
+        scoreboard.markAllLost();
         beginRound();
         isRecovering = false;
-        probe.forget();
+        probe.reset();
         transmit(nowNanos);
         return true;
     }
@@ -504,16 +504,17 @@ final class Sender {
         int bytes = nextBytes();
         if (bytes > 0) {
             sendNew(bytes, nowNanos);
-        } else if (flight.last() >= 0) {
-            sendAgain(flight.last(), nowNanos);
+        } else if (scoreboard.last() >= 0) {
+            retransmit(scoreboard.last(), nowNanos);
         }
         probe.sent(bytes == 0, next);
     }
 
     /** Records that the peer is alive, so that waiting for its window does not time out the connection. */
-    void heard() {
+    void onPeerAlive() {
         // The window may have shrunk below the data in flight (RFC 9293 section 3.8.6).
-        boolean isBeyondWindow = !flight.isEmpty() && Sequence.isAfter(flight.end(0), unacknowledged + window.bytes());
+        boolean isBeyondWindow =
+                !scoreboard.isEmpty() && Sequence.isAfter(scoreboard.end(0), unacknowledged + window.bytes());
         if (timer.isForWindow() || isBeyondWindow) {
             retries = 0;
         }
@@ -521,8 +522,8 @@ final class Sender {
 
     void clear() {
         buffer.clear();
-        flight.clear();
-        flight.release();
+        scoreboard.clear();
+        scoreboard.release();
         timer.clear();
         isAwaitingOutlet = false;
     }

@@ -6,9 +6,9 @@ import io.dunlin.vxlan.wire.TcpHeader;
 
 /** An outlet that passes single segments with complete checksums to a {@link PacketSink}, reusing one buffer. */
 final class SingleOutlet implements Outlet {
-    private static final int MOST_BYTES = 65_535;
+    private static final int MAX_PACKET = 65_535;
 
-    private final Memory packet = Memory.of(new byte[MOST_BYTES]);
+    private final Memory packet = Memory.of(new byte[MAX_PACKET]);
     private final PacketSink sink;
 
     SingleOutlet(PacketSink sink) {

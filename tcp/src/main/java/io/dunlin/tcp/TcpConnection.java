@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TcpConnection {
     /** The duration of TIME-WAIT (RFC 9293 section 3.6.1), and of FIN-WAIT-2 after a close, as on Linux. */
-    private static final long AFTERWARDS = TimeUnit.SECONDS.toNanos(60);
+    private static final long TIME_WAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** The idle time after which a connection releases its empty buffers. */
     private static final long IDLE = TimeUnit.SECONDS.toNanos(1);
@@ -20,20 +20,20 @@ public final class TcpConnection {
     private static final long IDLE_UNDER_PRESSURE = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long NEVER = Long.MAX_VALUE;
-    private static final int NO_SEGMENT_SIZE = 536; // RFC 9293 section 3.7.1
-    private static final int LEAST_SEGMENT = 88; // As on Linux; a smaller segment would consist mostly of headers.
-    private static final int MOST_CHALLENGES = 10; // Per second.
+    private static final int DEFAULT_MSS = 536; // RFC 9293 section 3.7.1
+    private static final int MIN_MSS = 88; // As on Linux; a smaller segment would consist mostly of headers.
+    private static final int MAX_CHALLENGE_ACKS = 10; // Per second.
 
     private final TcpStack stack;
-    private final Ends ends;
+    private final FourTuple ends;
     private final Sender sender;
     private final Receiver receiver;
-    private final Extensions extensions;
-    private final CongestionMarks marks = new CongestionMarks();
-    private final Output output;
+    private final NegotiatedOptions extensions;
+    private final EcnState ecnState = new EcnState();
+    private final SegmentOutput output;
     private final ConnectionMemory memory;
     private final KeepAlive keepAlive = new KeepAlive();
-    private final RateLimit challenges = new RateLimit(MOST_CHALLENGES);
+    private final RateLimit challenges = new RateLimit(MAX_CHALLENGE_ACKS);
 
     /** The listener that accepted the connection, or null after an active open. */
     private final @Nullable TcpListener listener;
@@ -41,30 +41,31 @@ public final class TcpConnection {
     private Runnable changed;
     private TcpState state;
     private @Nullable TcpFailure failure;
-    private boolean isEnding;
-    private boolean isEndRead;
-    private boolean isReadingOver;
+    private boolean isFinQueued;
+    private boolean isFinReceived;
+    private boolean isInputClosed;
     private int segment;
 
     /** The connection's index in the heap of {@link Timers}, or -1 if it has no timer. */
     int timer = -1;
 
     /** Whether the connection is queued for space in the outlet. */
-    boolean isInLine;
+    boolean isQueuedForOutlet;
 
-    private int endSequence;
-    private boolean hasEnd;
-    private long afterwards = NEVER;
+    private int finSequence;
+    private boolean hasFin;
+    private long closeDeadline = NEVER;
 
-    TcpConnection(TcpStack stack, Ends ends, @Nullable TcpListener listener, int timestampOffset, Runnable changed) {
+    TcpConnection(
+            TcpStack stack, FourTuple ends, @Nullable TcpListener listener, int timestampOffset, Runnable changed) {
         this.stack = stack;
         this.ends = ends;
         this.listener = listener;
         this.changed = changed;
-        this.extensions = new Extensions(timestampOffset);
+        this.extensions = new NegotiatedOptions(timestampOffset);
         this.receiver = new Receiver(stack.budget());
-        this.output = new Output(stack, ends, extensions, receiver, marks);
-        this.sender = new Sender(output, marks, stack.budget());
+        this.output = new SegmentOutput(stack, ends, extensions, receiver, ecnState);
+        this.sender = new Sender(output, ecnState, stack.budget());
         this.memory = new ConnectionMemory(stack.budget(), sender, receiver);
         this.state = listener == null ? TcpState.SYN_SENT : TcpState.SYN_RECEIVED;
     }
@@ -102,7 +103,7 @@ public final class TcpConnection {
     }
 
     /** Returns the next expected sequence number (RCV.NXT). */
-    int awaited() {
+    int nextExpected() {
         return receiver.next();
     }
 
@@ -112,25 +113,25 @@ public final class TcpConnection {
     }
 
     /** Enables or disables keep-alive probes (RFC 9293 section 3.8.4). */
-    public void keepAlive(boolean isSo) {
-        keepAlive.turn(isSo, stack.now());
-        settle();
+    public void keepAlive(boolean enabled) {
+        keepAlive.setEnabled(enabled, stack.now());
+        updateBookkeeping();
     }
 
     /**
      * Enables keep-alive probes after the given idle time. A peer that no longer has the connection responds with a
      * RST, which covers the case that its earlier RST was lost.
      */
-    public void keepAlive(Duration silence) {
-        keepAlive.after(silence.toNanos());
+    public void keepAlive(Duration idleTime) {
+        keepAlive.setIdleTime(idleTime.toNanos());
         keepAlive(true);
     }
 
     /** Sets the values of TCP_KEEPIDLE, TCP_KEEPINTVL and TCP_KEEPCNT. It does not turn keep-alive on or off. */
     public void keepAliveTiming(Duration idle, Duration interval, int probes) {
-        keepAlive.after(idle.toNanos());
+        keepAlive.setIdleTime(idle.toNanos());
         keepAlive.probes(interval.toNanos(), probes);
-        settle();
+        updateBookkeeping();
     }
 
     /**
@@ -139,10 +140,10 @@ public final class TcpConnection {
      */
     public void chargeOverhead(int bytes) {
         memory.ownerHolds(bytes);
-        settle();
+        updateBookkeeping();
     }
 
-    Ends ends() {
+    FourTuple ends() {
         return ends;
     }
 
@@ -175,7 +176,7 @@ public final class TcpConnection {
     public int addGranted(byte[] from, int at, int bytes) {
         int taken = canSend() ? sender.write(from, at, bytes) : 0;
         if (taken > 0) {
-            settle();
+            updateBookkeeping();
         }
         return taken;
     }
@@ -189,7 +190,7 @@ public final class TcpConnection {
     public void transmit() {
         if (isConnected()) {
             sender.transmit(stack.now());
-            settle();
+            updateBookkeeping();
         }
     }
 
@@ -212,14 +213,14 @@ public final class TcpConnection {
     /** Copies bytes as {@link #read} does, but leaves them in the buffer. If there were any, call {@link #skip} soon, even if none of them could be used. */
     public int peek(byte[] into, int at, int bytes) {
         int copied = receiver.peek(into, at, bytes);
-        return isEndRead && receiver.available() == 0 ? -1 : copied;
+        return isFinReceived && receiver.available() == 0 ? -1 : copied;
     }
 
     /** Removes bytes that {@link #peek} has returned. */
     public void skip(int bytes) {
         receiver.skip(bytes, stack.now());
         acknowledgeIfDue();
-        settle();
+        updateBookkeeping();
     }
 
     /**
@@ -232,7 +233,7 @@ public final class TcpConnection {
 
     /** Returns whether the peer's FIN has been received. */
     public boolean isEnded() {
-        return isEndRead;
+        return isFinReceived;
     }
 
     /** Returns the free space in the send buffer, which is the number of bytes that {@link #write} would accept. */
@@ -240,10 +241,10 @@ public final class TcpConnection {
         if (!canSend()) {
             return 0;
         }
-        int room = sender.room();
+        int room = sender.writableBytes();
         if (room == 0 && unacknowledgedBytes() == 0) {
             memory.writerStarves(stack.now());
-            settle();
+            updateBookkeeping();
         }
         return room;
     }
@@ -258,21 +259,21 @@ public final class TcpConnection {
     }
 
     /** Sets TCP_NODELAY, which disables Nagle's algorithm so that small segments are sent immediately. */
-    public void immediate(boolean isSo) {
-        sender.immediate(isSo);
+    public void immediate(boolean enabled) {
+        sender.setNoDelay(enabled);
     }
 
     /** Shuts down the output (half-close). Buffered data is still sent, followed by a FIN. */
     public void end() {
         if (canSend()) {
-            boolean isAnswer = state == TcpState.CLOSE_WAIT;
+            boolean isPassiveClose = state == TcpState.CLOSE_WAIT;
             boolean isEstablished = state == TcpState.ESTABLISHED;
             sender.end();
-            isEnding = true;
-            if (isAnswer || isEstablished) {
-                state = isAnswer ? TcpState.LAST_ACK : TcpState.FIN_WAIT_1;
+            isFinQueued = true;
+            if (isPassiveClose || isEstablished) {
+                state = isPassiveClose ? TcpState.LAST_ACK : TcpState.FIN_WAIT_1;
                 sender.transmit(stack.now());
-                settle();
+                updateBookkeeping();
             } else if (state == TcpState.SYN_SENT) {
                 finish();
             }
@@ -289,12 +290,12 @@ public final class TcpConnection {
             abort();
             return;
         }
-        isReadingOver = true;
+        isInputClosed = true;
         end();
         if (state == TcpState.FIN_WAIT_2) {
-            afterwards = stack.now() + AFTERWARDS; // The peer may never send its FIN.
+            closeDeadline = stack.now() + TIME_WAIT_NANOS; // The peer may never send its FIN.
         }
-        settle();
+        updateBookkeeping();
     }
 
     /** Aborts the connection: sends a RST to the peer and discards unread data. */
@@ -303,8 +304,8 @@ public final class TcpConnection {
             stack.reset(ends, sequenceWithoutData(), receiver.committed());
         }
         if (receiver.available() > 0) {
-            isEndRead = false; // a truncated stream must not look complete
-            hasEnd = false;
+            isFinReceived = false; // a truncated stream must not look complete
+            hasFin = false;
             receiver.discard();
         }
         finish();
@@ -315,29 +316,29 @@ public final class TcpConnection {
 
     void connect(int initial) {
         sender.begin(initial, stack.now());
-        settle();
+        updateBookkeeping();
     }
 
     /** Responds to a SYN that a listener received. */
     void accept(Segment syn, int initial) {
-        takeSyn(syn);
+        onSyn(syn);
         sender.begin(initial, stack.now());
-        settle();
+        updateBookkeeping();
     }
 
-    private void takeSyn(Segment syn) {
+    private void onSyn(Segment syn) {
         SegmentOptions options = syn.options;
-        extensions.begin(options, stack.now());
-        marks.begin(syn);
-        int offered = options.maximumSegment == 0 ? NO_SEGMENT_SIZE : options.maximumSegment;
-        segment = Math.max(LEAST_SEGMENT, Math.min(offered, stack.segment(ends))) - extensions.bytes();
+        extensions.onSyn(options, stack.now());
+        ecnState.onSyn(syn);
+        int offered = options.maximumSegment == 0 ? DEFAULT_MSS : options.maximumSegment;
+        segment = Math.max(MIN_MSS, Math.min(offered, stack.segment(ends))) - extensions.bytes();
         receiver.begin(syn.sequence + 1, extensions.windowShift(), segment);
         sender.window().begin(syn);
     }
 
     private void established() {
-        state = isEnding ? TcpState.FIN_WAIT_1 : TcpState.ESTABLISHED;
-        sender.established(segment, extensions.isSelective(), stack.now());
+        state = isFinQueued ? TcpState.FIN_WAIT_1 : TcpState.ESTABLISHED;
+        sender.established(segment, extensions.isSackEnabled(), stack.now());
         if (listener != null) {
             listener.established(this);
         }
@@ -345,39 +346,39 @@ public final class TcpConnection {
 
     // ------------------------------------------------------------------ incoming segments
 
-    void take(Segment segment) {
-        keepAlive.heard(stack.now());
+    void onSegment(Segment segment) {
+        keepAlive.onSegment(stack.now());
         if (state == TcpState.SYN_SENT) {
-            takeFirst(segment);
+            onSegmentInSynSent(segment);
         } else if (state != TcpState.CLOSED) {
-            takeNext(segment);
+            onSegmentAfterSyn(segment);
         }
         conclude();
         changed.run();
     }
 
     /** Processes a segment in the SYN-SENT state (RFC 9293 section 3.10.7.3). */
-    private void takeFirst(Segment answer) {
-        boolean isAcknowledgment = answer.has(TcpHeader.FLAG_ACK);
-        if (isAcknowledgment && answer.acknowledgment != sender.next()) {
-            if (!answer.has(TcpHeader.FLAG_RST)) {
-                stack.reset(ends, answer.acknowledgment, 0);
+    private void onSegmentInSynSent(Segment reply) {
+        boolean isAcknowledgment = reply.has(TcpHeader.FLAG_ACK);
+        if (isAcknowledgment && reply.acknowledgment != sender.next()) {
+            if (!reply.has(TcpHeader.FLAG_RST)) {
+                stack.reset(ends, reply.acknowledgment, 0);
             }
             return;
         }
-        if (answer.has(TcpHeader.FLAG_RST)) {
+        if (reply.has(TcpHeader.FLAG_RST)) {
             if (isAcknowledgment) {
                 fail(TcpFailure.REFUSED);
             }
             return;
         }
-        if (!answer.has(TcpHeader.FLAG_SYN)) {
+        if (!reply.has(TcpHeader.FLAG_SYN)) {
             return;
         }
-        takeSyn(answer);
+        onSyn(reply);
         if (isAcknowledgment) {
             established();
-            receiver.acknowledgeAtOnce();
+            receiver.acknowledgeImmediately();
             sender.transmit(stack.now());
             if (sender.isAwaitingOutlet()) {
                 receiver.acknowledgeWithData(stack.now());
@@ -392,7 +393,7 @@ public final class TcpConnection {
      * Processes a segment in the states after SYN-SENT (RFC 9293 section 3.10.7.4), with the checks of RFC 7323 section
      * 5 and RFC 5961.
      */
-    private void takeNext(Segment segment) {
+    private void onSegmentAfterSyn(Segment segment) {
         if (state == TcpState.SYN_RECEIVED
                 && segment.has(TcpHeader.FLAG_SYN)
                 && segment.sequence + 1 == receiver.next()) {
@@ -403,12 +404,12 @@ public final class TcpConnection {
             challenge(); // Rate-limited, or two endpoints that reject each other's timestamps would loop forever.
             return;
         }
-        if (!receiver.isInWindow(segment) && !isResetBehindEnd(segment)) {
-            takeOutsideWindow(segment);
+        if (!receiver.isInWindow(segment) && !isResetAfterFin(segment)) {
+            onSegmentOutsideWindow(segment);
             return;
         }
         if (segment.has(TcpHeader.FLAG_RST)) {
-            takeReset(segment);
+            onReset(segment);
             return;
         }
         if (segment.has(TcpHeader.FLAG_SYN)) {
@@ -418,45 +419,45 @@ public final class TcpConnection {
         if (!segment.has(TcpHeader.FLAG_ACK)) {
             return;
         }
-        extensions.take(segment, receiver.next(), stack.now());
-        marks.take(segment);
-        if (takeAcknowledgment(segment)) {
-            takeData(segment);
+        extensions.updateTimestamp(segment, receiver.next(), stack.now());
+        ecnState.onSegment(segment);
+        if (onAcknowledgment(segment)) {
+            onData(segment);
         }
     }
 
-    private void takeOutsideWindow(Segment segment) {
+    private void onSegmentOutsideWindow(Segment segment) {
         if (segment.has(TcpHeader.FLAG_RST)) {
             return;
         }
         if (segment.length() == 0) {
             challenge(); // Rate-limited, because the ACK may be outside the peer's window too.
             if (receiver.isBehindStaleEdge(segment) && segment.has(TcpHeader.FLAG_ACK) && isConnected()) {
-                var _ = takeAcknowledgment(segment);
+                var _ = onAcknowledgment(segment);
             }
             return;
         }
-        receiver.acknowledgeAtOnce();
+        receiver.acknowledgeImmediately();
         if (segment.dataLength > 0 && Sequence.isBefore(segment.sequence, receiver.next())) {
-            receiver.take(segment, stack.now()); // Records the duplicate for D-SACK.
+            receiver.receive(segment, stack.now()); // Records the duplicate for D-SACK.
         }
     }
 
     /** Returns whether a segment is a RST that follows a FIN which was received but not yet acknowledged. */
-    private boolean isResetBehindEnd(Segment segment) {
-        return segment.has(TcpHeader.FLAG_RST) && isEndNext() && segment.sequence == endSequence + 1;
+    private boolean isResetAfterFin(Segment segment) {
+        return segment.has(TcpHeader.FLAG_RST) && isFinNext() && segment.sequence == finSequence + 1;
     }
 
-    private void takeReset(Segment reset) {
+    private void onReset(Segment reset) {
         boolean isExact =
-                reset.sequence == receiver.next() || reset.sequence == receiver.committed() || isResetBehindEnd(reset);
+                reset.sequence == receiver.next() || reset.sequence == receiver.committed() || isResetAfterFin(reset);
         if (!isExact) {
             challenge();
             return;
         }
         receiver.commitAll(stack.now()); // Data received before the RST stays readable.
-        if (isEndDue()) {
-            takeEnd();
+        if (isFinDue()) {
+            onFin();
         }
         if (state == TcpState.TIME_WAIT || state == TcpState.CLOSING || state == TcpState.LAST_ACK) {
             finish();
@@ -468,12 +469,12 @@ public final class TcpConnection {
     /** Sends a rate-limited challenge ACK (RFC 5961 sections 3 and 4). */
     private void challenge() {
         if (challenges.allows(stack.now())) {
-            receiver.acknowledgeAtOnce();
+            receiver.acknowledgeImmediately();
         }
     }
 
     /** Processes the acknowledgment field, and returns whether to process the rest of the segment. */
-    private boolean takeAcknowledgment(Segment segment) {
+    private boolean onAcknowledgment(Segment segment) {
         int acknowledgment = segment.acknowledgment;
         boolean isNewer = Sequence.isAfter(acknowledgment, sender.next());
         if (state == TcpState.SYN_RECEIVED) {
@@ -486,90 +487,90 @@ public final class TcpConnection {
         if (isNewer
                 || Sequence.isBefore(
                         acknowledgment,
-                        sender.unacknowledged() - Math.max(1, sender.window().widest()))) {
+                        sender.unacknowledged() - Math.max(1, sender.window().maxWindow()))) {
             challenge(); // RFC 5961 section 5
             return false;
         }
-        sender.heard();
+        sender.onPeerAlive();
         if (receiver.isRetracted()) {
             sender.window().rewind(segment.sequence);
         }
-        sender.window().take(segment);
+        sender.window().update(segment);
         if (!Sequence.isBefore(acknowledgment, sender.unacknowledged())) {
             var _ = sender.acknowledge(segment, stack.now());
         }
-        if (sender.isEndAcknowledged()) {
-            takeOwnEnd();
+        if (sender.isFinAcknowledged()) {
+            onFinAcknowledged();
         }
         return state != TcpState.CLOSED;
     }
 
-    private void takeOwnEnd() {
+    private void onFinAcknowledged() {
         switch (state) {
             case FIN_WAIT_1 -> {
                 state = TcpState.FIN_WAIT_2;
-                if (isReadingOver) {
-                    afterwards = stack.now() + AFTERWARDS;
+                if (isInputClosed) {
+                    closeDeadline = stack.now() + TIME_WAIT_NANOS;
                 }
             }
-            case CLOSING -> waitAfterwards();
+            case CLOSING -> enterTimeWait();
             case LAST_ACK -> finish();
             default -> {}
         }
     }
 
-    private void takeData(Segment segment) {
+    private void onData(Segment segment) {
         boolean isOpen = state == TcpState.ESTABLISHED || state == TcpState.FIN_WAIT_1 || state == TcpState.FIN_WAIT_2;
         if (segment.dataLength > 0 && isOpen) {
-            if (isReadingOver) {
+            if (isInputClosed) {
                 abort(); // The application has closed the connection and will not read the data.
                 return;
             }
-            receiver.take(segment, stack.now());
+            receiver.receive(segment, stack.now());
         }
         if (segment.has(TcpHeader.FLAG_FIN)) {
-            hasEnd = true;
-            endSequence = segment.sequence + segment.dataLength;
-            receiver.acknowledgeAtOnce();
+            hasFin = true;
+            finSequence = segment.sequence + segment.dataLength;
+            receiver.acknowledgeImmediately();
         }
-        if (isEndDue()) {
-            takeEnd();
+        if (isFinDue()) {
+            onFin();
         } else if (state == TcpState.TIME_WAIT) {
-            waitAfterwards();
+            enterTimeWait();
         }
     }
 
-    private boolean isEndNext() {
-        return hasEnd && !isEndRead && endSequence == receiver.next();
+    private boolean isFinNext() {
+        return hasFin && !isFinReceived && finSequence == receiver.next();
     }
 
     /**
      * Returns whether the peer's FIN can be consumed. Acknowledging a FIN acknowledges all data, so it must wait while
      * any data is provisional.
      */
-    private boolean isEndDue() {
-        return isEndNext() && !receiver.isWithholding();
+    private boolean isFinDue() {
+        return isFinNext() && !receiver.isWithholding();
     }
 
-    private void takeEnd() {
-        isEndRead = true;
-        receiver.takeEnd();
+    private void onFin() {
+        isFinReceived = true;
+        receiver.receiveFin();
         switch (state) {
             case SYN_RECEIVED, ESTABLISHED -> state = TcpState.CLOSE_WAIT;
             case FIN_WAIT_1 -> state = TcpState.CLOSING;
-            case FIN_WAIT_2 -> waitAfterwards();
+            case FIN_WAIT_2 -> enterTimeWait();
             default -> {}
         }
     }
 
-    private void waitAfterwards() {
+    private void enterTimeWait() {
         state = TcpState.TIME_WAIT;
-        afterwards = stack.now() + AFTERWARDS;
+        closeDeadline = stack.now() + TIME_WAIT_NANOS;
         sender.clear();
     }
 
     /** Processes an ICMP error which reports that a packet was too big or the destination is unreachable. */
-    void takeError(int sequence, @Nullable TcpFailure reason, int mtu) {
+    void onIcmpError(int sequence, @Nullable TcpFailure reason, int mtu) {
         boolean isOwn =
                 !Sequence.isBefore(sequence, sender.unacknowledged()) && Sequence.isBefore(sequence, sender.next());
         if (!isOwn) {
@@ -577,8 +578,8 @@ public final class TcpConnection {
         }
         if (reason == null) {
             int headers = stack.headers(ends) + extensions.bytes();
-            sender.shrink(Math.max(LEAST_SEGMENT, mtu - headers), stack.now());
-            settle();
+            sender.shrink(Math.max(MIN_MSS, mtu - headers), stack.now());
+            updateBookkeeping();
         } else if (state == TcpState.SYN_SENT) {
             fail(reason);
             changed.run();
@@ -591,16 +592,16 @@ public final class TcpConnection {
         if (state == TcpState.CLOSED) {
             return memory.due(); // A closed connection may still hold unread data.
         }
-        if (isEndDue()) {
+        if (isFinDue()) {
             return 0;
         }
-        long housekeeping = Math.min(Math.min(afterwards, questionDue()), Math.min(spareDue(), memory.due()));
+        long housekeeping = Math.min(Math.min(closeDeadline, keepAliveDue()), Math.min(spareDue(), memory.due()));
         return Math.min(housekeeping, Math.min(sender.due(), receiver.due()));
     }
 
     private long spareDue() {
         boolean hasSpare = sender.hasSpareMemory() || receiver.buffer().isSpare();
-        return hasSpare ? keepAlive.lastHeard() + (memory.isScarce() ? IDLE_UNDER_PRESSURE : IDLE) : NEVER;
+        return hasSpare ? keepAlive.lastReceived() + (memory.isScarce() ? IDLE_UNDER_PRESSURE : IDLE) : NEVER;
     }
 
     private void releaseSpare() {
@@ -612,9 +613,9 @@ public final class TcpConnection {
         }
     }
 
-    private long questionDue() {
-        boolean isAsked = state == TcpState.ESTABLISHED || state == TcpState.CLOSE_WAIT;
-        return isAsked ? keepAlive.due() : NEVER;
+    private long keepAliveDue() {
+        boolean isProbed = state == TcpState.ESTABLISHED || state == TcpState.CLOSE_WAIT;
+        return isProbed ? keepAlive.due() : NEVER;
     }
 
     void tick() {
@@ -626,10 +627,10 @@ public final class TcpConnection {
             return;
         }
         if (state == TcpState.CLOSED) {
-            settle();
+            updateBookkeeping();
             return;
         }
-        if (now >= afterwards) {
+        if (now >= closeDeadline) {
             finish();
             changed.run();
             return;
@@ -637,21 +638,21 @@ public final class TcpConnection {
         if (now >= spareDue()) {
             releaseSpare();
         }
-        if (now >= questionDue()) {
-            keepAlive.ask();
+        if (now >= keepAliveDue()) {
+            keepAlive.onProbeSent();
             output.send(TcpHeader.FLAG_ACK, sender.unacknowledged() - 1);
         }
-        if (!sender.tick(now) || keepAlive.isHopeless()) {
+        if (!sender.tick(now) || keepAlive.isExhausted()) {
             fail(TcpFailure.TIMED_OUT);
             changed.run();
             return;
         }
-        boolean isEndNew = isEndDue();
-        if (isEndNew) {
-            takeEnd();
+        boolean isFinNew = isFinDue();
+        if (isFinNew) {
+            onFin();
         }
         conclude();
-        if (isEndNew || isWriterDue) {
+        if (isFinNew || isWriterDue) {
             changed.run();
         }
     }
@@ -662,15 +663,15 @@ public final class TcpConnection {
         if (state == TcpState.TIME_WAIT && !memory.admitsTimeWait()) {
             finish();
         } else {
-            settle();
+            updateBookkeeping();
         }
     }
 
     /** Updates the connection's memory charge, its place in the outlet queue and its timer. */
-    private void settle() {
+    private void updateBookkeeping() {
         memory.update(state == TcpState.CLOSED, stack.now());
         if (sender.isAwaitingOutlet()) {
-            stack.awaitRoom(this);
+            stack.awaitOutlet(this);
         }
         stack.timers().set(this);
     }
@@ -678,7 +679,7 @@ public final class TcpConnection {
     /** Resumes sending, because the outlet has space again. */
     void resume() {
         sender.transmit(stack.now());
-        settle();
+        updateBookkeeping();
     }
 
     private void acknowledgeIfDue() {
@@ -705,13 +706,13 @@ public final class TcpConnection {
     /** Closes the connection without sending anything. Unread data stays readable. */
     void finish() {
         state = TcpState.CLOSED;
-        afterwards = NEVER;
+        closeDeadline = NEVER;
         sender.clear();
         receiver.commitAll(stack.now());
-        stack.forget(this);
-        settle();
+        stack.remove(this);
+        updateBookkeeping();
         if (listener != null) {
-            listener.ended(this);
+            listener.onClosed(this);
         }
     }
 }

@@ -17,7 +17,7 @@ public final class TcpListener {
     private final Queue<TcpConnection> established = new ArrayDeque<>();
 
     /** The connections whose handshake is in progress. */
-    private final Set<TcpConnection> beginning = new HashSet<>();
+    private final Set<TcpConnection> handshaking = new HashSet<>();
 
     private boolean isClosed;
 
@@ -41,23 +41,23 @@ public final class TcpListener {
      * Returns whether the backlog has space for another connection. If not, SYNs are dropped and the clients retransmit
      * them.
      */
-    boolean hasRoom() {
-        return established.size() < backlog && beginning.size() < backlog;
+    boolean hasCapacity() {
+        return established.size() < backlog && handshaking.size() < backlog;
     }
 
     void begin(TcpConnection connection) {
-        beginning.add(connection);
+        handshaking.add(connection);
     }
 
     void established(TcpConnection connection) {
-        if (beginning.remove(connection)) {
+        if (handshaking.remove(connection)) {
             established.add(connection);
             changed.run();
         }
     }
 
-    void ended(TcpConnection connection) {
-        beginning.remove(connection);
+    void onClosed(TcpConnection connection) {
+        handshaking.remove(connection);
     }
 
     /** Returns the next established connection without blocking, or null if there is none. */
@@ -73,8 +73,8 @@ public final class TcpListener {
     public void close() {
         if (!isClosed) {
             isClosed = true;
-            stack.forget(this);
-            Set.copyOf(beginning).forEach(TcpConnection::abort);
+            stack.remove(this);
+            Set.copyOf(handshaking).forEach(TcpConnection::abort);
             established.forEach(TcpConnection::abort);
             established.clear();
             changed.run();

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * thread-safe: confined to the thread that uses its {@link TcpStack}.
  */
 public final class TcpRequest {
-    private final StandIn standIn;
-    private final Ends ends;
+    private final ConnectionInterceptor standIn;
+    private final FourTuple ends;
 
     /** The most recent SYN, without its data. A repeated SYN may have different sequence numbers. */
     private Segment syn;
 
-    TcpRequest(StandIn standIn, Ends ends, Segment syn) {
+    TcpRequest(ConnectionInterceptor standIn, FourTuple ends, Segment syn) {
         this.standIn = standIn;
         this.ends = ends;
         this.syn = copy(syn);
@@ -38,7 +38,7 @@ public final class TcpRequest {
         return copy;
     }
 
-    Ends ends() {
+    FourTuple ends() {
         return ends;
     }
 
@@ -88,6 +88,6 @@ public final class TcpRequest {
      * Drops the request without a response, as if the target did not exist. A retransmitted SYN creates a new request.
      */
     public void ignore() {
-        standIn.forget(this);
+        standIn.remove(this);
     }
 }

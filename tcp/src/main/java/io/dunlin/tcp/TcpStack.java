@@ -24,28 +24,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TcpStack {
     static final int SEND_BUFFER = 1 << 20;
-    static final int FIRST_WINDOW = 1 << 17;
-    static final int MOST_WINDOW = 1 << 22;
+    static final int INITIAL_WINDOW = 1 << 17;
+    static final int MAX_WINDOW = 1 << 22;
     static final int MIN_BUFFER = 1 << 12;
     static final SendBuffer NO_DATA = new SendBuffer(1);
 
     private final List<IpAddress> addresses;
     private final int mtu;
     private final RandomGenerator random;
-    private final InitialNumbers numbers;
+    private final InitialSequenceNumbers numbers;
     private final Outlet outlet;
     private final BufferBudget budget;
     private final SegmentWriter writer;
     private final Segment segment = new Segment();
-    private final EndsTable<TcpConnection> connections;
+    private final FourTupleTable<TcpConnection> connections;
     private final Map<Integer, List<TcpListener>> listeners = new HashMap<>();
     private final Timers timers = new Timers();
 
     /** The connections waiting for space in the outlet, in sending order. */
-    private final Queue<TcpConnection> line = new ArrayDeque<>();
+    private final Queue<TcpConnection> outletQueue = new ArrayDeque<>();
 
     /** The interceptor for connections to other addresses, or null if the stack accepts only its own. */
-    private @Nullable StandIn standIn;
+    private @Nullable ConnectionInterceptor standIn;
 
     private long now;
 
@@ -88,8 +88,8 @@ public final class TcpStack {
         this.addresses = List.copyOf(addresses);
         this.mtu = mtu;
         this.random = random;
-        this.numbers = new InitialNumbers(random);
-        this.connections = new EndsTable<>(TcpConnection::ends, random.nextLong());
+        this.numbers = new InitialSequenceNumbers(random);
+        this.connections = new FourTupleTable<>(TcpConnection::ends, random.nextLong());
         this.outlet = outlet;
         this.writer = new SegmentWriter(outlet);
     }
@@ -121,12 +121,12 @@ public final class TcpStack {
     }
 
     /** Returns the combined length of the IP header and a TCP header without options. */
-    int headers(Ends ends) {
+    int headers(FourTuple ends) {
         return IpHeader.length(ends.local()) + TcpHeader.LENGTH;
     }
 
     /** Returns the maximum payload of a segment without options. */
-    int segment(Ends ends) {
+    int segment(FourTuple ends) {
         return mtu - headers(ends);
     }
 
@@ -158,7 +158,7 @@ public final class TcpStack {
      */
     public @Nullable TcpConnection connectFrom(
             IpAddress local, int ownPort, IpAddress remote, int port, Runnable changed) {
-        Ends ends = ownPort == 0 ? free(local, remote, port) : new Ends(local, ownPort, remote, port);
+        FourTuple ends = ownPort == 0 ? findFreePort(local, remote, port) : new FourTuple(local, ownPort, remote, port);
         if (ends == null || connections.get(ends) != null || !budget.admitsConnection()) {
             return null;
         }
@@ -169,11 +169,11 @@ public final class TcpStack {
     }
 
     /** Returns a four-tuple with a free, randomized ephemeral port (RFC 6056), or null if no port is free. */
-    private @Nullable Ends free(IpAddress local, IpAddress remote, int port) {
-        int first = random.nextInt(Ports.COUNT);
-        for (int i = 0; i < Ports.COUNT; i++) {
-            int own = Ports.FIRST + (first + i) % Ports.COUNT;
-            var ends = new Ends(local, own, remote, port);
+    private @Nullable FourTuple findFreePort(IpAddress local, IpAddress remote, int port) {
+        int first = random.nextInt(EphemeralPorts.COUNT);
+        for (int i = 0; i < EphemeralPorts.COUNT; i++) {
+            int own = EphemeralPorts.FIRST + (first + i) % EphemeralPorts.COUNT;
+            var ends = new FourTuple(local, own, remote, port);
             if (connections.get(ends) == null && !listeners.containsKey(own)) {
                 return ends;
             }
@@ -192,14 +192,14 @@ public final class TcpStack {
     public @Nullable TcpListener listen(@Nullable IpAddress address, int port, int backlog, Runnable changed) {
         int own = port;
         while (own == 0 || port == 0 && listeners.containsKey(own)) {
-            own = Ports.any(random);
+            own = EphemeralPorts.any(random);
         }
-        List<TcpListener> there = listeners.computeIfAbsent(own, _ -> new ArrayList<>());
-        if (there.stream().anyMatch(other -> address == null || other.isAt(address))) {
+        List<TcpListener> onPort = listeners.computeIfAbsent(own, _ -> new ArrayList<>());
+        if (onPort.stream().anyMatch(other -> address == null || other.isAt(address))) {
             return null;
         }
         var listener = new TcpListener(this, address, own, Math.max(1, backlog), changed);
-        there.add(listener);
+        onPort.add(listener);
         return listener;
     }
 
@@ -210,45 +210,45 @@ public final class TcpStack {
      * @param requests receives each new connection attempt
      */
     public void standIn(Consumer<TcpRequest> requests) {
-        standIn = new StandIn(this, requests);
+        standIn = new ConnectionInterceptor(this, requests);
     }
 
-    void forget(TcpListener listener) {
-        listeners.computeIfPresent(listener.port(), (_, there) -> {
-            there.remove(listener);
-            return there.isEmpty() ? null : there;
+    void remove(TcpListener listener) {
+        listeners.computeIfPresent(listener.port(), (_, onPort) -> {
+            onPort.remove(listener);
+            return onPort.isEmpty() ? null : onPort;
         });
     }
 
-    void forget(TcpConnection connection) {
+    void remove(TcpConnection connection) {
         timers.remove(connection);
-        if (connection.isInLine) {
-            connection.isInLine = false;
-            line.remove(connection);
+        if (connection.isQueuedForOutlet) {
+            connection.isQueuedForOutlet = false;
+            outletQueue.remove(connection);
         }
         connections.remove(connection);
     }
 
     // ------------------------------------------------------------------ packets
 
-    void awaitRoom(TcpConnection connection) {
-        if (!connection.isInLine) {
-            connection.isInLine = true;
-            line.add(connection);
+    void awaitOutlet(TcpConnection connection) {
+        if (!connection.isQueuedForOutlet) {
+            connection.isQueuedForOutlet = true;
+            outletQueue.add(connection);
         }
     }
 
     /** Returns whether any connection is waiting for space in the {@link Outlet}. */
     public boolean isWaiting() {
-        return !line.isEmpty();
+        return !outletQueue.isEmpty();
     }
 
     /** Lets the waiting connections send in turn. Call this when the outlet has space again. */
     public void resume(long nowNanos) {
         now = nowNanos;
-        for (int i = line.size(); i > 0 && outlet.segments() > 0; i--) {
-            TcpConnection next = line.remove();
-            next.isInLine = false;
+        for (int i = outletQueue.size(); i > 0 && outlet.segments() > 0; i--) {
+            TcpConnection next = outletQueue.remove();
+            next.isQueuedForOutlet = false;
             next.resume();
         }
     }
@@ -266,7 +266,7 @@ public final class TcpStack {
         }
         now = nowNanos;
         if (segment.read(batch, index, transport)) {
-            takeTcp(batch.memory(), batch.start(index));
+            dispatch(batch.memory(), batch.start(index));
         }
         return true;
     }
@@ -277,18 +277,19 @@ public final class TcpStack {
         int ip = Transport.at(packet, bytes);
         int protocol = ip == 0 ? 0 : Transport.protocol(packet, 0);
         if (protocol == IpProtocol.TCP) {
-            if (segment.read(packet, ip, bytes - ip) && Segment.isChecksumRight(packet, 0, ip, bytes - ip)) {
-                takeTcp(packet, 0);
+            if (segment.read(packet, ip, bytes - ip) && Segment.isChecksumValid(packet, 0, ip, bytes - ip)) {
+                dispatch(packet, 0);
             }
         } else if (protocol == IpProtocol.ICMP || protocol == IpProtocol.ICMPV6) {
-            takeError(packet, IcmpNews.read(packet, ip, bytes));
+            onIcmpError(packet, IcmpError.read(packet, ip, bytes));
         }
     }
 
-    private void takeError(Memory packet, @Nullable IcmpNews news) {
-        TcpConnection sender = news == null || news.protocol() != IpProtocol.TCP ? null : connections.get(news.ends());
-        if (news != null && sender != null) {
-            sender.takeError(TcpHeader.sequence(packet, news.transport()), news.reason(), news.mtu());
+    private void onIcmpError(Memory packet, @Nullable IcmpError error) {
+        TcpConnection sender =
+                error == null || error.protocol() != IpProtocol.TCP ? null : connections.get(error.ends());
+        if (error != null && sender != null) {
+            sender.onIcmpError(TcpHeader.sequence(packet, error.transport()), error.reason(), error.mtu());
         }
     }
 
@@ -297,52 +298,52 @@ public final class TcpStack {
      *
      * @param ip the offset of the IP header of the segment's packet
      */
-    private void takeTcp(Memory packet, int ip) {
+    private void dispatch(Memory packet, int ip) {
         segment.isMarked = Ecn.of(packet, ip) == Ecn.CE;
         TcpConnection connection = connections.get(packet, ip, segment.sourcePort, segment.destinationPort);
-        if (connection != null && !isNewOne(connection)) {
-            connection.take(segment);
+        if (connection != null && !reopensTimeWait(connection)) {
+            connection.onSegment(segment);
             return;
         }
         if (connection != null) {
             connection.finish();
         }
-        var ends = new Ends(
+        var ends = new FourTuple(
                 IpHeader.destination(packet, ip),
                 segment.destinationPort,
                 IpHeader.source(packet, ip),
                 segment.sourcePort);
         if (standIn != null || addresses.contains(ends.local()) || Loopback.isBetween(ends.local(), ends.remote())) {
-            takeFirst(ends);
+            onUnmatchedSegment(ends);
         }
     }
 
     /** Returns whether the segment is a SYN that reopens a connection in TIME-WAIT (RFC 9293 section 3.6.1). */
-    private boolean isNewOne(TcpConnection connection) {
+    private boolean reopensTimeWait(TcpConnection connection) {
         return connection.state() == TcpState.TIME_WAIT
                 && (segment.flags & (TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK | TcpHeader.FLAG_RST))
                         == TcpHeader.FLAG_SYN
-                && Sequence.isAfter(segment.sequence, connection.awaited());
+                && Sequence.isAfter(segment.sequence, connection.nextExpected());
     }
 
     /** Processes a segment that belongs to no connection (RFC 9293 sections 3.10.7.1 and 3.10.7.2). */
-    private void takeFirst(Ends ends) {
+    private void onUnmatchedSegment(FourTuple ends) {
         if (segment.has(TcpHeader.FLAG_RST)) {
             return;
         }
         TcpListener listener = listenerAt(ends);
-        boolean isBeginning = segment.has(TcpHeader.FLAG_SYN) && !segment.has(TcpHeader.FLAG_ACK);
-        if (isBeginning && standIn != null) {
-            standIn.take(ends, segment);
-        } else if (listener == null || !isBeginning || !budget.admitsConnection()) {
+        boolean isInitialSyn = segment.has(TcpHeader.FLAG_SYN) && !segment.has(TcpHeader.FLAG_ACK);
+        if (isInitialSyn && standIn != null) {
+            standIn.onSyn(ends, segment);
+        } else if (listener == null || !isInitialSyn || !budget.admitsConnection()) {
             refuse(ends, segment);
-        } else if (listener.hasRoom()) {
-            var _ = answer(ends, listener, segment);
+        } else if (listener.hasCapacity()) {
+            var _ = acceptSyn(ends, listener, segment);
         }
     }
 
     /** Creates a connection for an incoming SYN, and sends the SYN-ACK. */
-    TcpConnection answer(Ends ends, TcpListener listener, Segment syn) {
+    TcpConnection acceptSyn(FourTuple ends, TcpListener listener, Segment syn) {
         var connection = new TcpConnection(this, ends, listener, numbers.timestampOffset(ends), () -> {});
         connections.add(connection);
         listener.begin(connection);
@@ -350,7 +351,7 @@ public final class TcpStack {
         return connection;
     }
 
-    private @Nullable TcpListener listenerAt(Ends ends) {
+    private @Nullable TcpListener listenerAt(FourTuple ends) {
         for (TcpListener each : listeners.getOrDefault(ends.localPort(), List.of())) {
             if (each.isAt(ends.local())) {
                 return each;
@@ -360,7 +361,7 @@ public final class TcpStack {
     }
 
     /** Responds with a RST to a segment for a closed port. */
-    void refuse(Ends ends, Segment refused) {
+    void refuse(FourTuple ends, Segment refused) {
         if (refused.has(TcpHeader.FLAG_ACK)) {
             reset(ends, refused.acknowledgment, 0);
         } else {
@@ -378,7 +379,7 @@ public final class TcpStack {
     }
 
     /** Sends a RST for a connection that does not exist or is being aborted. */
-    void reset(Ends ends, int sequence, int acknowledgment) {
+    void reset(FourTuple ends, int sequence, int acknowledgment) {
         int flags = TcpHeader.FLAG_RST | (acknowledgment == 0 ? 0 : TcpHeader.FLAG_ACK);
         writer.begin(ends).send(ends, flags, sequence, acknowledgment, 0, NO_DATA, 0, 0);
     }
@@ -393,7 +394,7 @@ public final class TcpStack {
     /** Runs all expired timers. */
     public void tick(long nowNanos) {
         now = nowNanos;
-        for (TcpConnection next = timers.take(now); next != null; next = timers.take(now)) {
+        for (TcpConnection next = timers.pollExpired(now); next != null; next = timers.pollExpired(now)) {
             next.tick();
         }
     }

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Timers {
     private static final long NEVER = Long.MAX_VALUE;
-    private static final int FIRST_ROOM = 16;
+    private static final int INITIAL_CAPACITY = 16;
 
-    private @Nullable TcpConnection[] heap = new @Nullable TcpConnection[FIRST_ROOM];
-    private long[] due = new long[FIRST_ROOM];
+    private @Nullable TcpConnection[] heap = new @Nullable TcpConnection[INITIAL_CAPACITY];
+    private long[] due = new long[INITIAL_CAPACITY];
     private int count;
 
     /** Returns a lower bound on the earliest deadline, or {@link Long#MAX_VALUE} if there is none. */
@@ -28,14 +28,14 @@ final class Timers {
         int at = connection.timer;
         if (at >= 0) {
             if (time < due[at]) {
-                raise(connection, time, at);
+                siftUp(connection, time, at);
             }
         } else if (time != NEVER) {
             if (count == heap.length) {
                 heap = Arrays.copyOf(heap, 2 * count);
                 due = Arrays.copyOf(due, 2 * count);
             }
-            raise(connection, time, count++);
+            siftUp(connection, time, count++);
         }
     }
 
@@ -49,8 +49,8 @@ final class Timers {
         TcpConnection last = heap[count];
         heap[count] = null;
         if (last != null && last != connection) {
-            sink(last, due[count], at);
-            raise(last, due[last.timer], last.timer);
+            siftDown(last, due[count], at);
+            siftUp(last, due[last.timer], last.timer);
         }
     }
 
@@ -61,7 +61,7 @@ final class Timers {
 
     /** Removes and returns a connection whose timer has expired, or returns null if there is none. */
     @Nullable
-    TcpConnection take(long nowNanos) {
+    TcpConnection pollExpired(long nowNanos) {
         while (count > 0 && due[0] <= nowNanos) {
             TcpConnection first = heap[0];
             if (first == null) {
@@ -71,7 +71,7 @@ final class Timers {
             if (time <= nowNanos || time == NEVER) {
                 remove(first);
             } else {
-                sink(first, time, 0);
+                siftDown(first, time, 0);
             }
             if (time <= nowNanos) {
                 return first;
@@ -87,7 +87,7 @@ final class Timers {
     }
 
     /** Sifts a connection up from the given index. */
-    private void raise(TcpConnection connection, long time, int from) {
+    private void siftUp(TcpConnection connection, long time, int from) {
         int at = from;
         while (at > 0 && due[at - 1 >> 1] > time) {
             int parent = at - 1 >> 1;
@@ -98,7 +98,7 @@ final class Timers {
     }
 
     /** Sifts a connection down from the given index. */
-    private void sink(TcpConnection connection, long time, int from) {
+    private void siftDown(TcpConnection connection, long time, int from) {
         int at = from;
         while (2 * at + 1 < count) {
             int child = 2 * at + 1;

@@ -15,29 +15,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UdpFlow {
     /** The maximum number of unread bytes queued, which is enough for the largest datagram and a few small ones. */
-    static final int MOST_WAITING = 1 << 17;
+    static final int MAX_QUEUED_BYTES = 1 << 17;
 
     /** The overhead charged per queued datagram, in bytes. */
-    private static final int EACH = 64;
+    private static final int DATAGRAM_OVERHEAD = 64;
 
     private final Flows stack;
-    private final Ends ends;
+    private final FourTuple ends;
     private final Runnable changed;
 
     /** The unread datagrams. The queue is allocated when the first one arrives. */
-    private @Nullable Queue<byte[]> waiting;
+    private @Nullable Queue<byte[]> queue;
 
     private int bytes;
     private boolean isRefused;
     private boolean isClosed;
 
-    UdpFlow(Flows stack, Ends ends, Runnable changed) {
+    UdpFlow(Flows stack, FourTuple ends, Runnable changed) {
         this.stack = stack;
         this.ends = ends;
         this.changed = changed;
     }
 
-    Ends ends() {
+    FourTuple ends() {
         return ends;
     }
 
@@ -57,22 +57,22 @@ public final class UdpFlow {
     }
 
     /** Returns whether a datagram of the given length fits into the queue. */
-    boolean hasRoom(int length) {
-        return bytes + EACH + length <= MOST_WAITING && stack.hasRoom(EACH + length);
+    boolean hasCapacity(int length) {
+        return bytes + DATAGRAM_OVERHEAD + length <= MAX_QUEUED_BYTES && stack.hasCapacity(DATAGRAM_OVERHEAD + length);
     }
 
-    void take(byte[] data) {
-        if (waiting == null) {
-            waiting = new ArrayDeque<>(1);
+    void enqueue(byte[] data) {
+        if (queue == null) {
+            queue = new ArrayDeque<>(1);
         }
-        waiting.add(data);
-        count(EACH + data.length);
+        queue.add(data);
+        count(DATAGRAM_OVERHEAD + data.length);
         changed.run();
     }
 
     private void count(int more) {
         bytes += more;
-        stack.countWaiting(more);
+        stack.countQueued(more);
     }
 
     void refused() {
@@ -82,9 +82,9 @@ public final class UdpFlow {
 
     /** Returns the next received datagram, which the caller then owns, or null if there is none. */
     public byte @Nullable [] poll() {
-        byte[] next = waiting == null ? null : waiting.poll();
+        byte[] next = queue == null ? null : queue.poll();
         if (next != null) {
-            count(-EACH - next.length);
+            count(-DATAGRAM_OVERHEAD - next.length);
         }
         return next;
     }
@@ -100,9 +100,9 @@ public final class UdpFlow {
     public void close() {
         if (!isClosed) {
             isClosed = true;
-            waiting = null;
+            queue = null;
             count(-bytes);
-            stack.forget(this);
+            stack.remove(this);
             changed.run();
         }
     }

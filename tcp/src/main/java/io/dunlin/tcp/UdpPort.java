@@ -9,21 +9,21 @@ import org.jspecify.annotations.Nullable;
 /** A bound UDP port of a host. Not thread-safe: confined to the thread that uses its {@link UdpStack}. */
 public final class UdpPort {
     /** The maximum number of unread bytes queued, equal to the default receive buffer size on Linux. */
-    private static final int MOST_WAITING = 212_992;
+    private static final int MAX_QUEUED_BYTES = 212_992;
 
     /** The overhead charged per queued datagram, in bytes. */
-    private static final int EACH = 64;
+    private static final int DATAGRAM_OVERHEAD = 64;
 
     private final UdpStack stack;
     private final @Nullable IpAddress address;
     private final int port;
     private final Runnable changed;
-    private final Queue<Datagram> waiting = new ArrayDeque<>();
+    private final Queue<Datagram> queue = new ArrayDeque<>();
     private int bytes;
     private boolean isRefused;
 
     /** The connected peer, or null if datagrams from any sender are accepted. */
-    private @Nullable Ends peer;
+    private @Nullable FourTuple peer;
 
     /**
      * A received datagram.
@@ -52,30 +52,30 @@ public final class UdpPort {
      * errors.
      */
     public void connect(IpAddress remote, int remotePort) {
-        peer = new Ends(remote, port, remote, remotePort);
-        waiting.clear(); // The JDK also discards what arrived before.
+        peer = new FourTuple(remote, port, remote, remotePort);
+        queue.clear(); // The JDK also discards what arrived before.
         bytes = 0;
     }
 
-    private boolean isHeard(IpAddress sender, int senderPort) {
+    private boolean acceptsFrom(IpAddress sender, int senderPort) {
         return peer == null || peer.remotePort() == senderPort && peer.remote().equals(sender);
     }
 
-    void take(Datagram datagram) {
-        if (!isHeard(datagram.address(), datagram.port())) {
+    void enqueue(Datagram datagram) {
+        if (!acceptsFrom(datagram.address(), datagram.port())) {
             return;
         }
-        int more = EACH + datagram.data().remaining();
-        if (bytes + more <= MOST_WAITING) {
+        int more = DATAGRAM_OVERHEAD + datagram.data().remaining();
+        if (bytes + more <= MAX_QUEUED_BYTES) {
             bytes += more;
-            waiting.add(datagram);
+            queue.add(datagram);
             changed.run();
         }
     }
 
     /** Records an ICMP port unreachable error for a datagram sent from this port. */
     void refused(IpAddress remote, int remotePort) {
-        if (peer != null && isHeard(remote, remotePort)) {
+        if (peer != null && acceptsFrom(remote, remotePort)) {
             isRefused = true;
             changed.run();
         }
@@ -83,9 +83,9 @@ public final class UdpPort {
 
     /** Returns the next received datagram, or null if there is none. */
     public @Nullable Datagram poll() {
-        Datagram next = waiting.poll();
+        Datagram next = queue.poll();
         if (next != null) {
-            bytes -= EACH + next.data().remaining();
+            bytes -= DATAGRAM_OVERHEAD + next.data().remaining();
         }
         return next;
     }
@@ -104,8 +104,8 @@ public final class UdpPort {
 
     /** Closes the port and discards unread datagrams. */
     public void close() {
-        waiting.clear();
-        stack.forget(this);
+        queue.clear();
+        stack.remove(this);
         changed.run();
     }
 }

@@ -22,19 +22,19 @@ public final class UdpStack extends Flows {
     private static final int HOP_LIMIT = 64;
 
     /** The maximum length of an ICMP error, in bytes (RFC 1812 section 4.3.2.3). */
-    private static final int MOST_OF_ERROR = 576;
+    private static final int MAX_ICMP_ERROR = 576;
 
-    private static final int MOST_REFUSALS = 100; // Per second.
+    private static final int MAX_ICMP_ERRORS_PER_SECOND = 100; // Per second.
 
     /** The largest value of the length fields of IP and UDP. */
-    private static final int MOST_BYTES = 65_535;
+    private static final int MAX_LENGTH = 65_535;
 
     private final RandomGenerator random;
     private final PacketSink sink;
     private final Memory packet;
     private final UdpPaths paths;
     private final Map<Integer, UdpPort> ports = new HashMap<>();
-    private final RateLimit refusals = new RateLimit(MOST_REFUSALS);
+    private final RateLimit refusals = new RateLimit(MAX_ICMP_ERRORS_PER_SECOND);
 
     /**
      * Creates a UDP stack.
@@ -48,7 +48,7 @@ public final class UdpStack extends Flows {
         super(addresses, random);
         this.random = random;
         this.sink = sink;
-        this.packet = Memory.of(new byte[Math.max(mtu, MOST_OF_ERROR)]);
+        this.packet = Memory.of(new byte[Math.max(mtu, MAX_ICMP_ERROR)]);
         this.paths = new UdpPaths(mtu, random);
     }
 
@@ -63,7 +63,7 @@ public final class UdpStack extends Flows {
     public @Nullable UdpPort open(@Nullable IpAddress address, int port, Runnable changed) {
         int own = port;
         while (own == 0 || port == 0 && ports.containsKey(own)) {
-            own = Ports.any(random); // Port randomization (RFC 6056).
+            own = EphemeralPorts.any(random); // Port randomization (RFC 6056).
         }
         if (ports.containsKey(own)) {
             return null;
@@ -73,7 +73,7 @@ public final class UdpStack extends Flows {
         return opened;
     }
 
-    void forget(UdpPort port) {
+    void remove(UdpPort port) {
         ports.remove(port.port(), port);
     }
 
@@ -84,13 +84,13 @@ public final class UdpStack extends Flows {
 
     /** Returns the longest datagram that can be sent to an address in fragments: 65,507 bytes over IPv4, and 65,527 over IPv6. */
     public static int maxDatagram(IpAddress to) {
-        return MOST_BYTES - UdpHeader.LENGTH - (to.isIpv4() ? IpHeader.length(to) : 0);
+        return MAX_LENGTH - UdpHeader.LENGTH - (to.isIpv4() ? IpHeader.length(to) : 0);
     }
 
     boolean send(@Nullable IpAddress from, int port, IpAddress to, int toPort, byte[] data) {
         for (IpAddress own : Loopback.is(to) ? List.of(to) : addresses) {
             if (own.isIpv4() == to.isIpv4() && (from == null || from.equals(own))) {
-                return send(new Ends(own, port, to, toPort), ByteBuffer.wrap(data));
+                return send(new FourTuple(own, port, to, toPort), ByteBuffer.wrap(data));
             }
         }
         return false;
@@ -102,7 +102,7 @@ public final class UdpStack extends Flows {
     }
 
     @Override
-    boolean send(Ends ends, ByteBuffer data) {
+    boolean send(FourTuple ends, ByteBuffer data) {
         int length = data.remaining();
         if (length <= longest(ends.remote())) {
             sink.send(packet, write(packet, ends, data));
@@ -122,7 +122,7 @@ public final class UdpStack extends Flows {
     }
 
     /** Writes a datagram as one IP packet, and returns the packet's length. */
-    private static int write(Memory into, Ends ends, ByteBuffer data) {
+    private static int write(Memory into, FourTuple ends, ByteBuffer data) {
         int length = UdpHeader.LENGTH + data.remaining();
         int at = IpHeader.write(into, 0, length, HOP_LIMIT, IpProtocol.UDP, ends.local(), ends.remote());
         UdpHeader.writeUnsummed(into, at, ends.localPort(), ends.remotePort(), length);
@@ -140,14 +140,14 @@ public final class UdpStack extends Flows {
         int at = Transport.at(arrived, bytes);
         int protocol = at == 0 ? 0 : Transport.protocol(arrived, 0);
         if (protocol == IpProtocol.UDP) {
-            takeDatagram(arrived, at, bytes, nowNanos);
+            onDatagram(arrived, at, bytes, nowNanos);
         } else if (protocol == IpProtocol.ICMP || protocol == IpProtocol.ICMPV6) {
-            takeError(IcmpNews.read(arrived, at, bytes), nowNanos);
+            onIcmpError(IcmpError.read(arrived, at, bytes), nowNanos);
         }
     }
 
-    private void takeDatagram(Memory arrived, int at, int bytes, long nowNanos) {
-        if (!UdpHeader.checkLength(bytes - at) || !isRight(arrived, at, bytes)) {
+    private void onDatagram(Memory arrived, int at, int bytes, long nowNanos) {
+        if (!UdpHeader.checkLength(bytes - at) || !isValid(arrived, at, bytes)) {
             return;
         }
         int sourcePort = UdpHeader.sourcePort(arrived, at);
@@ -165,7 +165,7 @@ public final class UdpStack extends Flows {
             refuse(arrived, bytes, nowNanos);
             return;
         }
-        port.take(new UdpPort.Datagram(
+        port.enqueue(new UdpPort.Datagram(
                 IpHeader.source(arrived, 0),
                 sourcePort,
                 ByteBuffer.wrap(arrived.toArray(at + UdpHeader.LENGTH, length))));
@@ -175,13 +175,13 @@ public final class UdpStack extends Flows {
         return addresses.contains(local) || Loopback.isBetween(local, remote);
     }
 
-    private static boolean isRight(Memory arrived, int at, int bytes) {
+    private static boolean isValid(Memory arrived, int at, int bytes) {
         int length = UdpHeader.datagramLength(arrived, at);
         if (length < UdpHeader.LENGTH || length > bytes - at) {
             return false;
         }
-        boolean isUnsummed = UdpHeader.checksum(arrived, at) == 0 && IpHeader.version(arrived, 0) == 4;
-        return isUnsummed
+        boolean hasNoChecksum = UdpHeader.checksum(arrived, at) == 0 && IpHeader.version(arrived, 0) == 4;
+        return hasNoChecksum
                 || InternetChecksum.isRight(InternetChecksum.pseudoHeader(arrived, 0, IpProtocol.UDP, length)
                         + InternetChecksum.sum(arrived, at, length));
     }
@@ -196,7 +196,7 @@ public final class UdpStack extends Flows {
             return;
         }
         boolean isIpv4 = own.isIpv4();
-        int quoted = Math.min(bytes, MOST_OF_ERROR - IpHeader.length(own) - IcmpHeader.LENGTH);
+        int quoted = Math.min(bytes, MAX_ICMP_ERROR - IpHeader.length(own) - IcmpHeader.LENGTH);
         int length = IcmpHeader.LENGTH + quoted;
         int at =
                 IpHeader.write(packet, 0, length, HOP_LIMIT, isIpv4 ? IpProtocol.ICMP : IpProtocol.ICMPV6, own, sender);
@@ -214,14 +214,14 @@ public final class UdpStack extends Flows {
         sink.send(packet, at + length);
     }
 
-    private void takeError(@Nullable IcmpNews news, long nowNanos) {
-        if (news == null) {
+    private void onIcmpError(@Nullable IcmpError error, long nowNanos) {
+        if (error == null) {
             return;
         }
-        if (news.reason() == null) {
-            paths.learn(news.ends().remote(), news.mtu(), nowNanos);
-        } else if (news.protocol() == IpProtocol.UDP && news.reason() == TcpFailure.REFUSED) {
-            Ends ends = news.ends();
+        if (error.reason() == null) {
+            paths.learn(error.ends().remote(), error.mtu(), nowNanos);
+        } else if (error.protocol() == IpProtocol.UDP && error.reason() == TcpFailure.REFUSED) {
+            FourTuple ends = error.ends();
             UdpFlow flow = flow(ends);
             if (flow != null) {
                 flow.refused();

@@ -2,7 +2,7 @@ package io.dunlin.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.tcp.SimulatedPath.Weather;
+import io.dunlin.tcp.SimulatedPath.Conditions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +18,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BufferBudgetSimulationTest {
     private static final int LIMIT = 4 << 20;
     private static final long ALL = Long.MAX_VALUE;
-    private static final Weather LAN = new Weather(100_000, 1_000_000_000, 50_000_000, 0, 0, 0, 0);
+    private static final Conditions LAN = new Conditions(100_000, 1_000_000_000, 50_000_000, 0, 0, 0, 0);
 
-    private record Pair(Talker near, Talker far) {}
+    private record Pair(SimulatedApplication near, SimulatedApplication far) {}
 
     private static final class Lab {
         final BufferBudget budget;
@@ -33,7 +33,7 @@ class BufferBudgetSimulationTest {
             this(1, LAN, new BufferBudget(LIMIT), new BufferBudget(1L << 30));
         }
 
-        Lab(long seed, Weather weather, BufferBudget near, BufferBudget far) {
+        Lab(long seed, Conditions weather, BufferBudget near, BufferBudget far) {
             budget = near;
             path = new SimulatedPath(seed, weather, near, far);
             listener = Objects.requireNonNull(path.right.tcp.listen(null, 80, 5, () -> {}));
@@ -47,7 +47,9 @@ class BufferBudgetSimulationTest {
                 TcpConnection next = listener.accept();
                 return next != null && accepted.add(next);
             });
-            return new Pair(new Talker(path.left, dialed, buffer), new Talker(path.right, accepted.getFirst(), buffer));
+            return new Pair(
+                    new SimulatedApplication(path.left, dialed, buffer),
+                    new SimulatedApplication(path.right, accepted.getFirst(), buffer));
         }
 
         /** Runs the simulation until the condition holds, and returns the elapsed virtual nanoseconds. */
@@ -63,7 +65,7 @@ class BufferBudgetSimulationTest {
             return path.time.now() - began;
         }
 
-        void pass(Duration time) {
+        void advanceTime(Duration time) {
             path.left.arm();
             path.right.arm();
             path.time.pass(time.toNanos());
@@ -75,14 +77,14 @@ class BufferBudgetSimulationTest {
             Pair pair = connect();
             pair.near().readUpTo(ALL);
             pair.far().write(4_000_000);
-            return until(() -> pair.near().hasReadEnd);
+            return until(() -> pair.near().hasReadEof);
         }
 
         long upload() {
             Pair pair = connect();
             pair.far().readUpTo(ALL);
             pair.near().write(4_000_000);
-            return until(() -> pair.far().hasReadEnd);
+            return until(() -> pair.far().hasReadEof);
         }
 
         Pair stalledDownload() {
@@ -90,27 +92,27 @@ class BufferBudgetSimulationTest {
             pair.near().readUpTo(20_000);
             pair.far().write(120_000);
             until(() -> pair.near().read == 20_000);
-            pass(Duration.ofMillis(20));
+            advanceTime(Duration.ofMillis(20));
             return pair;
         }
     }
 
     @Test
-    void stalledDownloadsLeaveAnotherItsSpeedAndLoseNothing() {
+    void stalledDownloadsNeitherSlowOthersNorLoseData() {
         var lab = new Lab();
         long alone = lab.download();
         var stalled = new ArrayList<Pair>();
         for (int i = 0; i < 400; i++) { // Without a budget, they would hold 50 MB.
             stalled.add(lab.stalledDownload());
         }
-        lab.pass(Duration.ofMinutes(20)); // Longer than any timeout.
+        lab.advanceTime(Duration.ofMinutes(20)); // Longer than any timeout.
 
         assertThat(lab.budget.isUnderPressure()).isTrue();
         assertThat(lab.budget.stalledConnections()).isEqualTo(400);
         assertThat(lab.download()).isLessThan(2 * alone);
         for (Pair pair : stalled) {
             pair.near().readUpTo(ALL);
-            assertThat(lab.until(() -> pair.near().hasReadEnd)).isLessThan(1_000_000_000L);
+            assertThat(lab.until(() -> pair.near().hasReadEof)).isLessThan(1_000_000_000L);
             assertThat(pair.near().read).isEqualTo(120_000);
         }
         assertThat(lab.peak).isLessThanOrEqualTo(LIMIT);
@@ -119,21 +121,21 @@ class BufferBudgetSimulationTest {
     }
 
     @Test
-    void stalledUploadsLeaveAnotherItsSpeedAndLoseNothing() {
+    void stalledUploadsNeitherSlowOthersNorLoseData() {
         var lab = new Lab();
         long alone = lab.upload();
         var stalled = new ArrayList<Pair>();
         for (int i = 0; i < 200; i++) {
             stalled.add(lab.connect());
             stalled.getLast().near().write(200_000);
-            lab.pass(Duration.ofMillis(20));
+            lab.advanceTime(Duration.ofMillis(20));
         }
-        lab.pass(Duration.ofSeconds(30));
+        lab.advanceTime(Duration.ofSeconds(30));
 
         assertThat(lab.upload()).isLessThan(2 * alone);
         for (Pair pair : stalled) {
             pair.far().readUpTo(ALL);
-            lab.until(() -> pair.far().hasReadEnd);
+            lab.until(() -> pair.far().hasReadEof);
             assertThat(pair.far().read).isEqualTo(200_000);
         }
         assertThat(lab.peak).isLessThanOrEqualTo(LIMIT);
@@ -152,14 +154,14 @@ class BufferBudgetSimulationTest {
 
         all.forEach(pair -> pair.near().readUpTo(ALL));
         for (Pair pair : all) {
-            lab.until(() -> pair.near().hasReadEnd);
+            lab.until(() -> pair.near().hasReadEof);
             assertThat(pair.near().read).isEqualTo(60_000);
         }
         assertThat(lab.peak).isBetween(LIMIT / 4L, (long) LIMIT);
     }
 
     @Test
-    void whenNothingIsLeftStalledConnectionsAreResetAndAnActiveOneFinishes() {
+    void anExhaustedBudgetResetsStalledConnectionsAndAnActiveOneFinishes() {
         var lab = new Lab(1, LAN, new BufferBudget(1 << 18), new BufferBudget(1L << 30));
         var all = new ArrayList<Pair>();
         while (!lab.budget.isFull()) {
@@ -167,13 +169,13 @@ class BufferBudgetSimulationTest {
         }
         Pair active = all.removeLast();
         all.forEach(pair -> pair.far().write(20_000));
-        lab.pass(Duration.ofSeconds(2));
+        lab.advanceTime(Duration.ofSeconds(2));
         assertThat(lab.budget.evictedConnections()).isZero();
 
         active.far().readUpTo(ALL).write(100_000);
         active.near().readUpTo(ALL).write(100_000);
-        lab.until(() -> active.near().hasReadEnd && active.far().hasReadEnd);
-        lab.pass(Duration.ofSeconds(15));
+        lab.until(() -> active.near().hasReadEof && active.far().hasReadEof);
+        lab.advanceTime(Duration.ofSeconds(15));
 
         assertThat(List.of(active.near().read, active.far().read)).containsOnly(100_000L);
         assertThat(lab.peak).isLessThanOrEqualTo((1 << 18) + 8192);
@@ -192,7 +194,7 @@ class BufferBudgetSimulationTest {
         }
 
         TcpConnection refused = Objects.requireNonNull(lab.path.left.tcp.connect(SimulatedPath.RIGHT, 80, 0, () -> {}));
-        lab.pass(Duration.ofMillis(1));
+        lab.advanceTime(Duration.ofMillis(1));
         assertThat(refused.failure()).isEqualTo(TcpFailure.REFUSED);
         assertThat(lab.path.right.tcp.connect(SimulatedPath.LEFT, 80, 0, () -> {}))
                 .isNull();
@@ -208,14 +210,14 @@ class BufferBudgetSimulationTest {
         for (int i = 0; i < 1000; i++) {
             Pair pair = lab.connect();
             pair.near().connection.close();
-            lab.pass(Duration.ofMillis(1));
+            lab.advanceTime(Duration.ofMillis(1));
             pair.far().connection.close();
-            lab.pass(Duration.ofMillis(1));
+            lab.advanceTime(Duration.ofMillis(1));
             assertThat(pair.far().connection.state()).isEqualTo(TcpState.CLOSED);
             assertThat(pair.far().connection.failure()).isNull();
         }
         assertThat(lab.budget.used()).isBetween(LIMIT / 17L, LIMIT / 16L);
-        lab.pass(Duration.ofMinutes(2));
+        lab.advanceTime(Duration.ofMinutes(2));
         assertThat(lab.budget.used()).isZero();
     }
 
@@ -232,17 +234,17 @@ class BufferBudgetSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void allMemoryReturnsHoweverAConnectionEnds(Ending ending) {
+    void allMemoryIsReleasedHoweverAConnectionEnds(Ending ending) {
         var lab = new Lab();
         Pair pair = lab.stalledDownload();
         pair.near().write(200_000);
         pair.near().connection.keepAlive(true);
         pair.near().connection.chargeOverhead(1000);
-        lab.pass(Duration.ofSeconds(1));
+        lab.advanceTime(Duration.ofSeconds(1));
         assertThat(lab.budget.used()).isGreaterThan(100_000);
         if (ending.name().startsWith("RESET")) {
             pair.far().connection.abort();
-            lab.pass(Duration.ofSeconds(1));
+            lab.advanceTime(Duration.ofSeconds(1));
             assertThat(lab.budget.used()).as("unread data still counts").isGreaterThan(50_000);
         }
 
@@ -250,14 +252,14 @@ class BufferBudgetSimulationTest {
             case BOTH_FINISH -> {
                 pair.near().readUpTo(ALL);
                 pair.far().readUpTo(ALL);
-                lab.pass(Duration.ofMinutes(2));
+                lab.advanceTime(Duration.ofMinutes(2));
             }
             case ABORT -> pair.near().connection.abort();
             case CLOSE_WITH_UNREAD_DATA, RESET_THEN_CLOSE ->
                 pair.near().connection.close();
             case RESET_THEN_READ -> pair.near().readUpTo(ALL);
             case TIMEOUT_THEN_CLOSE -> {
-                lab.path.isCut = true;
+                lab.path.isPartitioned = true;
                 lab.until(() -> pair.near().connection.failure() == TcpFailure.TIMED_OUT);
                 pair.near().connection.close();
             }
@@ -269,14 +271,14 @@ class BufferBudgetSimulationTest {
     }
 
     @Test
-    void connectionsThatNobodyAcceptedAreReleasedWithTheListener() {
+    void unacceptedConnectionsAreReleasedWithTheListener() {
         var far = new BufferBudget(LIMIT);
         var lab = new Lab(1, LAN, new BufferBudget(LIMIT), far);
         TcpConnection dialed = Objects.requireNonNull(lab.path.left.tcp.connect(SimulatedPath.RIGHT, 80, 0, () -> {}));
         assertThat(dialed.write(lab.buffer, 0, 50_000)).isEqualTo(50_000);
-        lab.pass(Duration.ofSeconds(1));
+        lab.advanceTime(Duration.ofSeconds(1));
         dialed.abort();
-        lab.pass(Duration.ofSeconds(1));
+        lab.advanceTime(Duration.ofSeconds(1));
         assertThat(far.used()).isGreaterThan(50_000);
 
         lab.listener.close();
@@ -286,7 +288,7 @@ class BufferBudgetSimulationTest {
 
     /** Both sides are under pressure, send at once, and stall at random. A failure names its seed. */
     @Test
-    void pruningOnBothSidesInBadWeatherLosesNothing() {
+    void pruningOnBothSidesOfALossyPathLosesNoData() {
         long pruned = 0;
         for (long seed = 1; seed <= (Boolean.getBoolean("dunlin.long") ? 5000 : 100); seed++) {
             try {
@@ -300,7 +302,7 @@ class BufferBudgetSimulationTest {
 
     private static long converse(long seed) {
         var random = new Random(seed);
-        var weather = new Weather(
+        var weather = new Conditions(
                 random.nextLong(1, 20_000_000),
                 0,
                 0,
@@ -312,21 +314,21 @@ class BufferBudgetSimulationTest {
         budgets.forEach(budget -> budget.charge((int) (budget.limit() * 5 / 8), 0));
         var lab = new Lab(seed, weather, budgets.getFirst(), budgets.getLast());
         Pair pair = lab.connect();
-        List<Talker> both = List.of(pair.near(), pair.far());
+        List<SimulatedApplication> both = List.of(pair.near(), pair.far());
         int bytes = random.nextInt(1, 300_000);
         both.forEach(each -> each.write(bytes));
         for (int i = 0; i < 12; i++) {
-            Talker reader = both.get(random.nextInt(2));
+            SimulatedApplication reader = both.get(random.nextInt(2));
             reader.readUpTo(reader.read + random.nextInt(1, 1 << random.nextInt(1, 17)));
-            lab.pass(Duration.ofMillis(random.nextInt(1 << random.nextInt(1, 14))));
+            lab.advanceTime(Duration.ofMillis(random.nextInt(1 << random.nextInt(1, 14))));
         }
         // One side finishes while the other still does not read
-        for (Talker reader : random.nextBoolean() ? both : both.reversed()) {
+        for (SimulatedApplication reader : random.nextBoolean() ? both : both.reversed()) {
             reader.readUpTo(ALL);
-            lab.until(() -> reader.hasReadEnd);
+            lab.until(() -> reader.hasReadEof);
             assertThat(reader.read).isEqualTo(bytes);
         }
-        lab.pass(Duration.ofHours(1));
+        lab.advanceTime(Duration.ofHours(1));
         budgets.forEach(budget -> assertThat(budget.used()).isEqualTo(budget.limit() * 5 / 8));
         return lab.budget.prunedBuffers();
     }

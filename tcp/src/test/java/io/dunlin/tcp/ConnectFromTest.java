@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 class ConnectFromTest {
     private static final IpAddress CLIENT = IpAddress.parse("203.0.113.10");
     private static final IpAddress PEER = IpAddress.parse("10.0.0.2");
-    private static final Ends BACK = new Ends(PEER, 80, CLIENT, 4000);
+    private static final FourTuple BACK = new FourTuple(PEER, 80, CLIENT, 4000);
 
-    private final Script script = new Script();
+    private final ScriptedPeer script = new ScriptedPeer();
 
     @Test
-    void aConnectionFromAnotherAddressGetsItsAnswers() {
+    void aConnectionFromAnotherAddressGetsItsReplies() {
         TcpConnection connection = Objects.requireNonNull(script.tcp.connectFrom(CLIENT, 4000, PEER, 80, () -> {}));
         assertThat(script.tcp.connectFrom(CLIENT, 4000, PEER, 80, () -> {}))
                 .as("the same once more")
@@ -29,8 +29,8 @@ class ConnectFromTest {
     }
 
     @Test
-    void whatElseComesForThatAddressIsNotAnswered() {
-        script.take(BACK, TcpHeader.FLAG_SYN, 7, 0, 1000, 0).isSilent();
-        script.take(BACK, TcpHeader.FLAG_ACK, 7, 9, 1000, 0).isSilent();
+    void otherPacketsToThatAddressAreIgnored() {
+        script.take(BACK, TcpHeader.FLAG_SYN, 7, 0, 1000, 0).assertSilent();
+        script.take(BACK, TcpHeader.FLAG_ACK, 7, 9, 1000, 0).assertSilent();
     }
 }

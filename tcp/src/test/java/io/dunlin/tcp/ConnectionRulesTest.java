@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 
 /** Each test checks one rule of an RFC against a scripted peer. */
 class ConnectionRulesTest {
-    private static final int FIRST = Script.PEER_FIRST + 1;
+    private static final int FIRST = ScriptedPeer.PEER_FIRST + 1;
 
-    private final Script script = new Script();
+    private final ScriptedPeer script = new ScriptedPeer();
 
     @Test
-    void rfc9293Section310721WhatNobodyListensToIsRefused() {
+    void rfc9293Section310721AClosedPortIsRefused() {
         script.take(FLAG_SYN, 7, 0, 1000, 0);
         Segment answer = script.next();
         assertThat(answer.flags).isEqualTo(FLAG_RST | FLAG_ACK);
@@ -29,15 +29,15 @@ class ConnectionRulesTest {
         answer = script.next();
         assertThat(answer.flags).isEqualTo(FLAG_RST);
         assertThat(answer.sequence).isEqualTo(99);
-        script.take(FLAG_RST, 7, 0, 0, 0).isSilent();
+        script.take(FLAG_RST, 7, 0, 0, 0).assertSilent();
     }
 
     @Test
-    void rfc9293Section35BothMayBeginAtOnce() {
+    void rfc9293Section35SimultaneousOpenSucceeds() {
         TcpConnection connection = Objects.requireNonNull(
-                script.tcp.connect(IpAddress.parse("10.0.0.2"), Script.PEER_PORT, Script.PORT, () -> {}));
+                script.tcp.connect(IpAddress.parse("10.0.0.2"), ScriptedPeer.PEER_PORT, ScriptedPeer.PORT, () -> {}));
         int own = script.next().sequence;
-        script.take(FLAG_SYN, Script.PEER_FIRST, 0, 1000, 0);
+        script.take(FLAG_SYN, ScriptedPeer.PEER_FIRST, 0, 1000, 0);
         Segment answer = script.next();
         assertThat(answer.flags).isEqualTo(FLAG_SYN | FLAG_ACK);
         assertThat(answer.sequence).isEqualTo(own);
@@ -47,12 +47,12 @@ class ConnectionRulesTest {
 
     /** A peer in TIME-WAIT accepts a new connection from the same port only if its numbers are higher. */
     @Test
-    void rfc6191TheNextConnectionFromTheSamePortHasLaterNumbers() {
+    void rfc6191TheNextConnectionFromTheSamePortHasHigherNumbers() {
         Segment first = dialAndLeave();
         int sequence = first.sequence;
         int timestamp = first.options.timestamp;
         for (int i = 0; i < 20; i++) {
-            script.pass(10);
+            script.advanceTime(10);
             Segment next = dialAndLeave();
             assertThat(Sequence.isAfter(next.sequence, sequence)).isTrue();
             assertThat(Sequence.isAfter(next.options.timestamp, timestamp)).isTrue();
@@ -62,15 +62,16 @@ class ConnectionRulesTest {
     }
 
     private Segment dialAndLeave() {
-        Objects.requireNonNull(script.tcp.connect(IpAddress.parse("10.0.0.2"), Script.PEER_PORT, Script.PORT, () -> {}))
+        Objects.requireNonNull(script.tcp.connect(
+                        IpAddress.parse("10.0.0.2"), ScriptedPeer.PEER_PORT, ScriptedPeer.PORT, () -> {}))
                 .abort();
         return script.next();
     }
 
     @Test
-    void rfc3168MarksAreToldUntilTheOtherSideSendsLess() {
-        TcpListener listener = Objects.requireNonNull(script.tcp.listen(null, Script.PORT, 5, () -> {}));
-        script.take(FLAG_SYN | FLAG_ECE | FLAG_CWR, Script.PEER_FIRST, 0, 50_000, 0);
+    void rfc3168MarksAreEchoedUntilThePeerSendsCwr() {
+        TcpListener listener = Objects.requireNonNull(script.tcp.listen(null, ScriptedPeer.PORT, 5, () -> {}));
+        script.take(FLAG_SYN | FLAG_ECE | FLAG_CWR, ScriptedPeer.PEER_FIRST, 0, 50_000, 0);
         Segment answer = script.next();
         assertThat(answer.flags).isEqualTo(FLAG_SYN | FLAG_ACK | FLAG_ECE);
         int own = answer.sequence + 1;
@@ -86,13 +87,13 @@ class ConnectionRulesTest {
     }
 
     @Test
-    void rfc3168LessIsSentOnceForARoundOfMarks() {
+    void rfc3168TheWindowIsReducedOncePerRoundOfMarks() {
         TcpConnection connection = Objects.requireNonNull(
-                script.tcp.connect(IpAddress.parse("10.0.0.2"), Script.PEER_PORT, Script.PORT, () -> {}));
+                script.tcp.connect(IpAddress.parse("10.0.0.2"), ScriptedPeer.PEER_PORT, ScriptedPeer.PORT, () -> {}));
         Segment syn = script.next();
         assertThat(syn.flags).isEqualTo(FLAG_SYN | FLAG_ECE | FLAG_CWR);
         int own = syn.sequence + 1;
-        script.take(FLAG_SYN | FLAG_ACK | FLAG_ECE, Script.PEER_FIRST, own, 50_000, 0);
+        script.take(FLAG_SYN | FLAG_ACK | FLAG_ECE, ScriptedPeer.PEER_FIRST, own, 50_000, 0);
         script.next();
         connection.write(new byte[100_000], 0, 100_000);
         int sent = script.waiting();
@@ -107,21 +108,21 @@ class ConnectionRulesTest {
         assertThat(script.next().flags & FLAG_CWR)
                 .as("7 may be under way, and 6 are")
                 .isEqualTo(FLAG_CWR);
-        script.isSilent();
+        script.assertSilent();
         script.take(FLAG_ACK | FLAG_ECE, FIRST, own + 5 * segment, 50_000, 0);
         assertThat(script.next().flags & FLAG_CWR).as("the same round").isZero();
     }
 
     @Test
-    void rfc3168ASynThatIsSentAgainAsksForNoMarks() {
-        var _ = script.tcp.connect(IpAddress.parse("10.0.0.2"), Script.PEER_PORT, Script.PORT, () -> {});
+    void rfc3168ARetransmittedSynDoesNotRequestEcn() {
+        var _ = script.tcp.connect(IpAddress.parse("10.0.0.2"), ScriptedPeer.PEER_PORT, ScriptedPeer.PORT, () -> {});
         script.next();
-        script.pass(1100);
+        script.advanceTime(1100);
         assertThat(script.next().flags).isEqualTo(FLAG_SYN);
     }
 
     @Test
-    void rfc9293Section36EachSideEndsForItself() {
+    void rfc9293Section36EachDirectionClosesIndependently() {
         TcpConnection connection = script.establish(1000);
         script.take(FLAG_FIN | FLAG_ACK, FIRST, 0, 1000, 0); // The acknowledgment number is too old.
         assertThat(connection.state()).isEqualTo(TcpState.ESTABLISHED);
@@ -134,13 +135,13 @@ class ConnectionRulesTest {
         script.take(FLAG_FIN | FLAG_ACK, FIRST, end.sequence + 1, 1000, 0);
         assertThat(connection.state()).isEqualTo(TcpState.TIME_WAIT);
         assertThat(script.next().acknowledgment).isEqualTo(FIRST + 1);
-        script.pass(61_000);
+        script.advanceTime(61_000);
         assertThat(connection.state()).isEqualTo(TcpState.CLOSED);
         assertThat(connection.failure()).isNull();
     }
 
     @Test
-    void rfc5961Section3AResetCountsOnlyWhereItIsAwaited() {
+    void rfc5961Section3OnlyAnExactResetIsAccepted() {
         TcpConnection connection = script.establish(1000);
         script.take(FLAG_RST, FIRST + 1, 0, 0, 0);
         assertThat(script.next().flags).as("a challenge").isEqualTo(FLAG_ACK);
@@ -154,12 +155,12 @@ class ConnectionRulesTest {
     @Test
     void rfc5681Section42EverySecondSegmentIsAcknowledgedAtOnce() {
         TcpConnection connection = script.establish(1000);
-        int next = connection.awaited();
-        script.take(FLAG_ACK, next, ack(connection), 1000, 1460).isSilent();
+        int next = connection.nextExpected();
+        script.take(FLAG_ACK, next, ack(connection), 1000, 1460).assertSilent();
         script.take(FLAG_ACK, next + 1460, ack(connection), 1000, 1460);
         assertThat(script.next().acknowledgment).isEqualTo(next + 2920);
-        script.take(FLAG_ACK, next + 2920, ack(connection), 1000, 1).isSilent();
-        script.pass(40);
+        script.take(FLAG_ACK, next + 2920, ack(connection), 1000, 1).assertSilent();
+        script.advanceTime(40);
         assertThat(script.next().acknowledgment).isEqualTo(next + 2921);
     }
 
@@ -168,7 +169,7 @@ class ConnectionRulesTest {
     }
 
     @Test
-    void rfc2018And2883GapsAndDuplicatesAreTold() {
+    void rfc2018And2883SackReportsGapsAndDuplicates() {
         TcpConnection connection = script.establish(1000);
         script.take(FLAG_ACK, FIRST + 200, ack(connection), 1000, 100);
         script.take(FLAG_ACK, FIRST + 400, ack(connection), 1000, 100);
@@ -185,7 +186,7 @@ class ConnectionRulesTest {
     }
 
     @Test
-    void rfc6928And6298TenSegmentsGoAtFirstAndAgainWhenNobodyAnswers() {
+    void rfc6928And6298TenSegmentsAreSentInitiallyAndRetransmittedOnTimeout() {
         TcpConnection connection = script.establish(0xffff);
         connection.write(new byte[60_000], 0, 60_000);
         assertThat(script.waiting()).isEqualTo(10);
@@ -193,7 +194,7 @@ class ConnectionRulesTest {
         while (script.waiting() > 0) {
             script.next();
         }
-        script.pass(10_000);
+        script.advanceTime(10_000);
         Segment probe = script.next();
         assertThat(probe.sequence)
                 .as("RFC 8985 section 7: one more has the other side say what is missing")
@@ -203,11 +204,11 @@ class ConnectionRulesTest {
     }
 
     @Test
-    void rfc9293Section3861AClosedWindowIsAskedAbout() {
+    void rfc9293Section3861AZeroWindowIsProbed() {
         TcpConnection connection = script.establish(0);
         connection.write(new byte[10], 0, 10);
-        script.isSilent();
-        script.pass(1500);
+        script.assertSilent();
+        script.advanceTime(1500);
         Segment question = script.next();
         assertThat(question.dataLength).isZero();
         assertThat(question.sequence).isEqualTo(ack(connection) - 1);
@@ -219,7 +220,7 @@ class ConnectionRulesTest {
     }
 
     @Test
-    void rfc9293Section3861AWindowThatShrankToNothingKeepsTheConnection() {
+    void rfc9293Section3861AWindowThatShrankToZeroKeepsTheConnection() {
         TcpConnection connection = script.establish(8000);
         connection.write(new byte[5840], 0, 5840);
         int first = ack(connection);
@@ -231,13 +232,13 @@ class ConnectionRulesTest {
             if (hasSent) {
                 script.take(FLAG_ACK, FIRST, first, 0, 0);
             }
-            script.pass(1000);
+            script.advanceTime(1000);
         }
         assertThat(connection.state()).isEqualTo(TcpState.ESTABLISHED);
     }
 
     @Test
-    void rfc4821Section77SegmentsShrinkWhereLongOnesVanish() {
+    void rfc4821Section77SegmentsShrinkOnABlackHole() {
         TcpConnection connection = script.establish(8000);
         connection.write(new byte[4000], 0, 4000);
         int first = ack(connection);
@@ -245,7 +246,7 @@ class ConnectionRulesTest {
         int seconds = 0;
         while (longest > 1024) { // Longer segments are dropped silently.
             assertThat(seconds++).isLessThan(10);
-            script.pass(1000);
+            script.advanceTime(1000);
             while (script.waiting() > 0) {
                 longest = script.next().dataLength;
             }
@@ -255,7 +256,7 @@ class ConnectionRulesTest {
     }
 
     @Test
-    void rfc7323Section5SegmentsWithOldTimestampsAreOutdated() {
+    void rfc7323Section5SegmentsWithOldTimestampsAreRejected() {
         script.timestamp = 500;
         TcpConnection connection = script.establish(1000);
         script.timestamp = 499;

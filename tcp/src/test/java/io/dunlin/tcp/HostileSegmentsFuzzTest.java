@@ -120,7 +120,7 @@ class HostileSegmentsFuzzTest {
             int options = Math.min(Math.min(data[at + 8] & 0x3c, MOST_OPTIONS), data.length - at - STEP);
             int step = data[at + 9] & 0xff;
             at += STEP;
-            var ends = new Ends(PEER, port, HOST, PORT);
+            var ends = new FourTuple(PEER, port, HOST, PORT);
             SegmentWriter writer =
                     new SegmentWriter(new SingleOutlet((packet, length) -> tcp.take(packet, length, now))).begin(ends);
             for (int i = 0; i < options / 4 * 4; i++) {

@@ -10,26 +10,26 @@ import org.junit.jupiter.api.Test;
 /** Measures the heap used by an idle connection. */
 class IdleConnectionTest {
     private static final int CONNECTIONS = 5_000;
-    private static final int MOST_BYTES = ConnectionMemory.OBJECTS;
+    private static final int MAX_BYTES = ConnectionMemory.OBJECT_OVERHEAD;
     private static final byte[] DATA = new byte[100_000];
 
     @Test
-    void takesLittle() {
+    void usesLittleHeap() {
         var wire = new Wire();
-        talk(wire, wire.connect());
+        sendData(wire, wire.connect());
         long before = usedHeap();
 
         Pair[] pairs = IntStream.range(0, CONNECTIONS)
                 .mapToObj(_ -> {
                     Pair pair = wire.connect();
-                    talk(wire, pair);
-                    wire.pass(Duration.ofSeconds(2).toNanos());
+                    sendData(wire, pair);
+                    wire.advanceTime(Duration.ofSeconds(2).toNanos());
                     return pair;
                 })
                 .toArray(Pair[]::new);
 
         long each = (usedHeap() - before) / (2 * CONNECTIONS);
-        assertThat(each).isBetween(100L, (long) MOST_BYTES);
+        assertThat(each).isBetween(100L, (long) MAX_BYTES);
         assertThat(pairs).allMatch(pair -> pair.server().state() == TcpState.ESTABLISHED);
     }
 
@@ -44,7 +44,7 @@ class IdleConnectionTest {
     }
 
     /** Sends {@link #DATA} to the server. */
-    private static void talk(Wire wire, Pair pair) {
+    private static void sendData(Wire wire, Pair pair) {
         int written = 0;
         int read = 0;
         while (read < DATA.length) {

@@ -38,7 +38,7 @@ class SctpRelayTest {
     }
 
     @Test
-    void theServerGetsThePacketFromTheClientAtItsOwnPort() {
+    void theServerReceivesThePacketFromTheClientsAddress() {
         assertThat(flow.send(data(100))).isTrue();
         IpPacket arrived = IpPacket.read(sent.getFirst());
         assertThat(arrived.source()).isEqualTo(CLIENT);
@@ -49,7 +49,7 @@ class SctpRelayTest {
     }
 
     @Test
-    void whatTheNetworkDoesNotCarryIsCut() {
+    void packetsAboveTheMtuAreFragmented() {
         assertThat(flow.send(data(MTU - 20))).isTrue();
         assertThat(sent).hasSize(1);
         assertThat(flow.send(data(MTU - 19))).isTrue();
@@ -58,7 +58,7 @@ class SctpRelayTest {
 
     /** The client uses IPv4, and its backend has only IPv6. */
     @Test
-    void whatIpv6HasNoRoomForIsLost() {
+    void aPacketTooLongForIpv6IsDropped() {
         UdpFlow ipv6 = Objects.requireNonNull(relay.connect(IpAddress.parse("fd00::2"), 5001, () -> {}));
         assertThat(ipv6.send(data(65_535 - 40))).isTrue();
         sent.clear();
@@ -67,7 +67,7 @@ class SctpRelayTest {
     }
 
     @Test
-    void answersReachTheirFlowAndNothingElseDoes() {
+    void aFlowReceivesOnlyItsOwnReplies() {
         ByteBuffer answer = data(100);
         SctpPacket.lead(answer, 5001, 4000);
         take(answer);

@@ -12,20 +12,20 @@ import org.junit.jupiter.api.Test;
 
 /** Tests transmission and retransmission. Each test checks one rule of an RFC against a peer that is 10 ms away. */
 class SendingRulesTest {
-    private static final int FIRST = Script.PEER_FIRST + 1;
+    private static final int FIRST = ScriptedPeer.PEER_FIRST + 1;
     private static final int URGENT = 0x20;
     private static final byte[] DATA = new byte[20_000];
 
-    private final Script script = new Script();
+    private final ScriptedPeer script = new ScriptedPeer();
     private TcpConnection connection;
     private int own;
 
     @BeforeEach
     void connect() {
-        TcpListener listener = Objects.requireNonNull(script.tcp.listen(null, Script.PORT, 5, () -> {}));
-        script.take(FLAG_SYN, Script.PEER_FIRST, 0, 60_000, 0);
+        TcpListener listener = Objects.requireNonNull(script.tcp.listen(null, ScriptedPeer.PORT, 5, () -> {}));
+        script.take(FLAG_SYN, ScriptedPeer.PEER_FIRST, 0, 60_000, 0);
         own = script.next().sequence + 1;
-        script.pass(10).take(FLAG_ACK, FIRST, own, 60_000, 0);
+        script.advanceTime(10).take(FLAG_ACK, FIRST, own, 60_000, 0);
         connection = Objects.requireNonNull(listener.accept());
     }
 
@@ -34,12 +34,12 @@ class SendingRulesTest {
     }
 
     @Test
-    void rfc9293Section374SmallPiecesWaitForCompany() {
+    void rfc9293Section374NagleDelaysSmallSegments() {
         connection.write(DATA, 0, 10);
         assertThat(script.next().dataLength).isEqualTo(10);
         connection.write(DATA, 0, 10);
         connection.write(DATA, 0, 10);
-        script.isSilent();
+        script.assertSilent();
         acknowledge(10);
         assertThat(script.next().dataLength).isEqualTo(20);
         connection.immediate(true);
@@ -48,35 +48,35 @@ class SendingRulesTest {
     }
 
     @Test
-    void rfc9293Section384WhoIsSilentIsAskedAndGivenUp() {
+    void rfc9293Section384ASilentPeerIsProbedAndThenDropped() {
         connection.keepAlive(true);
-        script.pass(TimeUnit.HOURS.toMillis(2) - 1000).isSilent();
-        script.pass(2000);
+        script.advanceTime(TimeUnit.HOURS.toMillis(2) - 1000).assertSilent();
+        script.advanceTime(2000);
         assertThat(script.next().sequence).isEqualTo(own - 1);
         acknowledge(0);
-        script.pass(TimeUnit.MINUTES.toMillis(20)).isSilent();
-        script.pass(TimeUnit.HOURS.toMillis(3));
+        script.advanceTime(TimeUnit.MINUTES.toMillis(20)).assertSilent();
+        script.advanceTime(TimeUnit.HOURS.toMillis(3));
         assertThat(connection.failure()).isEqualTo(TcpFailure.TIMED_OUT);
     }
 
     @Test
-    void whoIsSilentIsAskedAsSoonAsItWasAgreed() {
+    void keepAliveUsesTheConfiguredIdleTime() {
         connection.keepAlive(Duration.ofMinutes(1));
-        script.pass(TimeUnit.MINUTES.toMillis(1) - 1000).isSilent();
-        script.pass(2000);
+        script.advanceTime(TimeUnit.MINUTES.toMillis(1) - 1000).assertSilent();
+        script.advanceTime(2000);
         assertThat(script.next().sequence).isEqualTo(own - 1);
     }
 
     @Test
-    void rfc8985Section6WhatLaterOnesHaveOvertakenIsSentAgainAlone() {
+    void rfc8985Section6OnlyTheOvertakenSegmentIsRetransmitted() {
         connection.write(DATA, 0, DATA.length);
         int segment = script.next().dataLength;
         while (script.waiting() > 0) {
             script.next();
         }
-        script.pass(10);
-        script.arrivedLeft = own + segment;
-        script.arrivedRight = own + 5 * segment;
+        script.advanceTime(10);
+        script.sackLeft = own + segment;
+        script.sackRight = own + 5 * segment;
         acknowledge(0);
         Segment again = script.next();
         assertThat(again.sequence).isEqualTo(own);
@@ -92,13 +92,13 @@ class SendingRulesTest {
         while (script.waiting() > 0) {
             last = script.next().sequence;
         }
-        script.pass(15).isSilent();
-        script.pass(15);
+        script.advanceTime(15).assertSilent();
+        script.advanceTime(15);
         assertThat(script.next().sequence).isEqualTo(last);
     }
 
     @Test
-    void rfc1191SegmentsFitWhatARouterSays() {
+    void rfc1191SegmentsFitTheReportedPathMtu() {
         connection.write(DATA, 0, 4000);
         Segment first = script.next();
         while (script.waiting() > 0) {
@@ -111,18 +111,18 @@ class SendingRulesTest {
     }
 
     @Test
-    void rfc5927SaysOfARouterAboutWhatIsNotUnderWayChangeNothing() {
+    void rfc5927IcmpErrorsAboutDataNotInFlightAreIgnored() {
         connection.write(DATA, 0, 4000);
         Segment first = script.next();
         while (script.waiting() > 0) {
             script.next();
         }
         first.sequence += 1_000_000;
-        script.tooBig(first, 1300).isSilent();
+        script.tooBig(first, 1300).assertSilent();
     }
 
     @Test
-    void rfc6093UrgentDataIsReadAsAnyOther() {
+    void rfc6093UrgentDataIsDeliveredInline() {
         script.take(FLAG_ACK | URGENT, FIRST, own, 60_000, 100);
         assertThat(connection.available()).isEqualTo(100);
     }
@@ -132,9 +132,9 @@ class SendingRulesTest {
         var cubic = new Cubic();
         cubic.begin(1000);
         assertThat(cubic.window()).isEqualTo(10_000);
-        cubic.lost();
+        cubic.onCongestion();
         assertThat(cubic.window()).isEqualTo(7000);
-        cubic.timedOut(7000);
+        cubic.onTimeout(7000);
         assertThat(cubic.window()).isEqualTo(1000);
     }
 }

@@ -16,13 +16,13 @@ final class SimulatedPath {
     final Host left;
     final Host right;
     private final Random random;
-    private final Weather weather;
+    private final Conditions conditions;
     int packets;
     int marks;
     int lost;
 
     /** Whether every packet is lost. */
-    boolean isCut;
+    boolean isPartitioned;
 
     /**
      * The conditions of the path.
@@ -32,7 +32,7 @@ final class SimulatedPath {
      * @param queueNanos the longest queuing delay before packets are dropped
      * @param loss the probability of loss, from 0 to 1; the remaining components are probabilities too
      */
-    record Weather(
+    record Conditions(
             long delayNanos,
             long bitsPerSecond,
             long queueNanos,
@@ -40,8 +40,8 @@ final class SimulatedPath {
             double reordering,
             double duplication,
             double corruption) {
-        static Weather fair(long delayNanos) {
-            return new Weather(delayNanos, 0, 0, 0, 0, 0, 0);
+        static Conditions ideal(long delayNanos) {
+            return new Conditions(delayNanos, 0, 0, 0, 0, 0, 0);
         }
     }
 
@@ -78,43 +78,43 @@ final class SimulatedPath {
         }
     }
 
-    SimulatedPath(long seed, Weather weather) {
-        this(seed, weather, BufferBudget.ofHeap(), BufferBudget.ofHeap());
+    SimulatedPath(long seed, Conditions conditions) {
+        this(seed, conditions, BufferBudget.ofHeap(), BufferBudget.ofHeap());
     }
 
-    SimulatedPath(long seed, Weather weather, BufferBudget leftBudget, BufferBudget rightBudget) {
+    SimulatedPath(long seed, Conditions conditions, BufferBudget leftBudget, BufferBudget rightBudget) {
         this.random = new Random(seed);
-        this.weather = weather;
+        this.conditions = conditions;
         this.left = new Host(LEFT, seed + 1, leftBudget);
         this.right = new Host(RIGHT, seed + 2, rightBudget);
     }
 
     private void send(Host from, Memory packet, int bytes) {
         packets++;
-        if (isCut || random.nextDouble() < weather.loss()) {
+        if (isPartitioned || random.nextDouble() < conditions.loss()) {
             lost++;
             return;
         }
         byte[] copy = packet.toArray(0, bytes);
-        if (random.nextDouble() < weather.corruption()) {
+        if (random.nextDouble() < conditions.corruption()) {
             copy[random.nextInt(copy.length)] ^= (byte) (1 << random.nextInt(8));
         }
-        long delay = weather.delayNanos();
-        if (weather.bitsPerSecond() > 0) {
+        long delay = conditions.delayNanos();
+        if (conditions.bitsPerSecond() > 0) {
             long waits = Math.max(0, from.free - time.now());
-            if (waits > weather.queueNanos()) {
+            if (waits > conditions.queueNanos()) {
                 lost++;
                 return;
             }
             mark(Memory.of(copy), waits);
-            from.free = time.now() + waits + 8_000_000_000L * bytes / weather.bitsPerSecond();
+            from.free = time.now() + waits + 8_000_000_000L * bytes / conditions.bitsPerSecond();
             delay += from.free - time.now();
         }
-        if (random.nextDouble() < weather.reordering()) {
-            delay += random.nextLong(1 + weather.delayNanos());
+        if (random.nextDouble() < conditions.reordering()) {
+            delay += random.nextLong(1 + conditions.delayNanos());
         }
         Host to = from == left ? right : left;
-        int copies = random.nextDouble() < weather.duplication() ? 2 : 1;
+        int copies = random.nextDouble() < conditions.duplication() ? 2 : 1;
         for (int i = 0; i < copies; i++) {
             time.after(delay, () -> to.take(copy));
         }
@@ -122,7 +122,7 @@ final class SimulatedPath {
 
     /** Sets the ECN congestion mark when the queue is half full, as a router would (RFC 3168). */
     private void mark(Memory packet, long waits) {
-        if (waits > weather.queueNanos() / 2 && Ecn.of(packet, 0) != Ecn.NOT_ECT) {
+        if (waits > conditions.queueNanos() / 2 && Ecn.of(packet, 0) != Ecn.NOT_ECT) {
             Ecn.set(packet, 0, Ecn.CE);
             marks++;
         }

@@ -2,7 +2,7 @@ package io.dunlin.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.tcp.SimulatedPath.Weather;
+import io.dunlin.tcp.SimulatedPath.Conditions;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Random;
@@ -47,10 +47,10 @@ class TransferSimulationTest {
     }
 
     @Test
-    void aFairPathIsUsed() {
+    void aCleanPathIsFullyUtilized() {
         var path = new SimulatedPath(
                 1,
-                new Weather(
+                new Conditions(
                         Duration.ofMillis(10).toNanos(),
                         100_000_000,
                         Duration.ofMillis(20).toNanos(),
@@ -65,10 +65,10 @@ class TransferSimulationTest {
     }
 
     @Test
-    void badWeatherDelaysAndLosesNothing() {
+    void aFaultyPathDelaysButLosesNoData() {
         for (long seed = 1; seed <= HISTORIES; seed++) {
             var random = new Random(seed);
-            var weather = new Weather(
+            var weather = new Conditions(
                     random.nextLong(50_000_000),
                     random.nextBoolean() ? 0 : 10_000_000,
                     30_000_000,

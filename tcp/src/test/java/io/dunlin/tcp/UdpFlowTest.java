@@ -95,7 +95,7 @@ class UdpFlowTest {
     }
 
     @Test
-    void aClientIsToldThatNobodyListens() {
+    void aClientLearnsThatThePortIsUnreachable() {
         UdpFlow flow = flow("203.0.113.10", 4000, "10.0.0.2");
         flow.send(text("question"));
         carry();
@@ -105,7 +105,7 @@ class UdpFlowTest {
     }
 
     @Test
-    void twoEndsHaveOneFlowUntilItIsClosed() {
+    void aFourTupleHasOneFlowUntilItIsClosed() {
         UdpPort port = Objects.requireNonNull(server.open(null, 53, () -> {}));
         UdpFlow first = flow("203.0.113.10", 4000, "10.0.0.2");
         assertThat(host.openFrom(CLIENT, 4000, SERVER, 53, () -> {})).isNull();
@@ -119,7 +119,7 @@ class UdpFlowTest {
     }
 
     @Test
-    void theHostCanAskForItself() {
+    void theHostCanOpenAFlowFromItsOwnAddress() {
         UdpPort port = Objects.requireNonNull(server.open(null, 53, () -> {}));
         UdpFlow flow = Objects.requireNonNull(host.connect(SERVER, 53, () -> {}));
         flow.send(text("question"));
@@ -130,7 +130,7 @@ class UdpFlowTest {
     }
 
     @Test
-    void whatNobodyReadsHasALimitForEachFlowAndForAll() {
+    void unreadDataIsLimitedPerFlowAndInTotal() {
         UdpPort port = Objects.requireNonNull(server.open(null, 53, () -> {}));
         int kept = 0;
         for (int client = 1; client <= 200; client++) {
@@ -140,7 +140,7 @@ class UdpFlowTest {
                 port.send(CLIENT, client, new byte[1400]);
             }
             carry();
-            assertThat(changes).isLessThanOrEqualTo(UdpFlow.MOST_WAITING / 1400);
+            assertThat(changes).isLessThanOrEqualTo(UdpFlow.MAX_QUEUED_BYTES / 1400);
             kept += changes;
             assertThat(flow.poll() == null).isEqualTo(changes == 0);
         }

@@ -72,7 +72,7 @@ class UdpPathsTest {
     }
 
     @Test
-    void theOldestDestinationIsForgottenWhenThereAreTooMany() {
+    void theOldestDestinationIsEvictedWhenThereAreTooMany() {
         var paths = new UdpPaths(MTU, new Random(1));
         for (int i = 0; i < 2000; i++) {
             paths.learn(IpAddress.ofIpv4(i), 1300, i);

@@ -1,6 +1,6 @@
 package io.dunlin.tcp;
 
-import static io.dunlin.tcp.Script.PEER_FIRST;
+import static io.dunlin.tcp.ScriptedPeer.PEER_FIRST;
 import static io.dunlin.vxlan.wire.TcpHeader.FLAG_ACK;
 import static io.dunlin.vxlan.wire.TcpHeader.FLAG_FIN;
 import static io.dunlin.vxlan.wire.TcpHeader.FLAG_RST;
@@ -17,7 +17,7 @@ class WindowRulesTest {
     private static final int WIDE = 60_000;
 
     private final BufferBudget budget = new BufferBudget(LIMIT);
-    private final Script script = new Script(budget);
+    private final ScriptedPeer script = new ScriptedPeer(budget);
     private final byte[] buffer = new byte[1 << 16];
 
     /** Returns a connection under pressure that has received ten segments. */
@@ -33,7 +33,7 @@ class WindowRulesTest {
     @Test
     void underPressureDataIsAcknowledgedWhenItIsRead() {
         TcpConnection connection = receiveUnderPressure();
-        assertThat(script.pass(50).last().acknowledgment).isEqualTo(FIRST + 512);
+        assertThat(script.advanceTime(50).last().acknowledgment).isEqualTo(FIRST + 512);
 
         assertThat(connection.read(buffer, 0, buffer.length)).isEqualTo(10 * SEGMENT);
 
@@ -45,12 +45,12 @@ class WindowRulesTest {
         TcpConnection connection = receiveUnderPressure();
         int available = connection.available();
 
-        Segment closing = script.pass(150).last();
+        Segment closing = script.advanceTime(150).last();
         assertThat(closing.window).isZero();
         assertThat(closing.acknowledgment).isEqualTo(FIRST + 512);
         assertThat(budget.used() - LIMIT / 8 * 5).isLessThan(4096);
         assertThat(connection.available()).isGreaterThanOrEqualTo(available);
-        assertThat(script.pass(31_000).next().window).as("a reminder").isZero();
+        assertThat(script.advanceTime(31_000).next().window).as("a reminder").isZero();
 
         assertThat(connection.read(buffer, 0, buffer.length)).isEqualTo(512 + SEGMENT);
         Segment opening = script.next();
@@ -62,7 +62,7 @@ class WindowRulesTest {
     void dataThatIsBeingRelayedIsNotPruned() {
         TcpConnection connection = receiveUnderPressure();
         int peeked = connection.peek(buffer, 0, buffer.length);
-        script.pass(500);
+        script.advanceTime(500);
 
         connection.skip(peeked);
 
@@ -70,27 +70,27 @@ class WindowRulesTest {
     }
 
     @Test
-    void provisionalDataAndItsEndStayReadableAfterAReset() {
+    void provisionalDataAndItsFinStayReadableAfterAReset() {
         TcpConnection connection = receiveUnderPressure();
         script.take(FLAG_ACK | FLAG_FIN, FIRST + 10 * SEGMENT, connection.acknowledgedByPeer(), WIDE, 0);
         assertThat(connection.isEnded()).isFalse();
 
-        script.take(FLAG_RST, FIRST + 10 * SEGMENT + 1, 0, 0, 0).pass(500);
+        script.take(FLAG_RST, FIRST + 10 * SEGMENT + 1, 0, 0, 0).advanceTime(500);
 
         assertThat(connection.read(buffer, 0, buffer.length)).isEqualTo(10 * SEGMENT);
         assertThat(connection.read(buffer, 0, buffer.length)).isEqualTo(-1);
     }
 
     @Test
-    void outOfOrderDataIsChargedAndGivenBackUnderPressure() {
+    void outOfOrderDataIsChargedAndReleasedUnderPressure() {
         TcpConnection connection = script.establish(WIDE);
         script.take(FLAG_ACK, FIRST + 60_000, connection.acknowledgedByPeer(), WIDE, 1);
         assertThat(budget.used()).isGreaterThan(60_000);
 
         budget.charge(LIMIT / 8 * 5, 0);
-        script.pass(1100);
+        script.advanceTime(1100);
 
-        assertThat(budget.used() - LIMIT / 8 * 5).isEqualTo(ConnectionMemory.OBJECTS);
+        assertThat(budget.used() - LIMIT / 8 * 5).isEqualTo(ConnectionMemory.OBJECT_OVERHEAD);
     }
 
     @Test
@@ -98,11 +98,11 @@ class WindowRulesTest {
         script.scalesWindows = true;
         TcpConnection connection = script.establish(WIDE);
         for (int i = 0; i < 3000; i++) {
-            script.take(FLAG_ACK, connection.awaited(), connection.acknowledgedByPeer(), WIDE, 127)
-                    .pass(50);
+            script.take(FLAG_ACK, connection.nextExpected(), connection.acknowledgedByPeer(), WIDE, 127)
+                    .advanceTime(50);
         }
         assertThat(script.last().window).isZero();
-        assertThat(connection.available()).isEqualTo(TcpStack.FIRST_WINDOW);
+        assertThat(connection.available()).isEqualTo(TcpStack.INITIAL_WINDOW);
     }
 
     @Test
@@ -111,30 +111,30 @@ class WindowRulesTest {
         budget.charge(LIMIT, 0);
         assertThat(connection.write(buffer, 0, 100)).isZero();
         connection.onChange(() -> connection.write(buffer, 0, 100));
-        script.pass(1000).isSilent();
+        script.advanceTime(1000).assertSilent();
 
         budget.charge(-LIMIT, 0);
 
-        assertThat(script.pass(100).next().dataLength).isEqualTo(100);
+        assertThat(script.advanceTime(100).next().dataLength).isEqualTo(100);
     }
 
     /** RFC 9293 section 3.8.6.2.1, rule 4. */
     @Test
-    void whatFitsASmallWindowIsSentAfterTheOverrideTimeout() {
+    void aSmallWindowIsFilledAfterTheOverrideTimeout() {
         TcpConnection connection = script.establish(WIDE);
         int first = connection.acknowledgedByPeer();
         script.take(FLAG_ACK, FIRST, first, 500, 0);
         assertThat(connection.write(buffer, 0, 5000)).isEqualTo(5000);
-        script.isSilent();
+        script.assertSilent();
 
         for (int i = 0; i < 10 && script.waiting() == 0; i++) { // further acknowledgments do not postpone it
-            script.take(FLAG_ACK, FIRST, first, 500, 0).pass(100);
+            script.take(FLAG_ACK, FIRST, first, 500, 0).advanceTime(100);
         }
 
         Segment sent = script.next();
         assertThat(sent.sequence).isEqualTo(first);
         assertThat(sent.dataLength).isEqualTo(500);
-        script.take(FLAG_ACK, FIRST, first + 500, 500, 0).isSilent();
+        script.take(FLAG_ACK, FIRST, first + 500, 500, 0).assertSilent();
     }
 
     /** RFC 7323 section 5.5. */
@@ -144,10 +144,12 @@ class WindowRulesTest {
         TcpConnection connection = script.establish(WIDE);
         script.timestamp += (int) Duration.ofDays(25).toMillis(); // the sign of the difference wraps
 
-        script.pass(Duration.ofDays(23).toMillis()).take(FLAG_ACK, FIRST, connection.acknowledgedByPeer(), WIDE, 5);
+        script.advanceTime(Duration.ofDays(23).toMillis())
+                .take(FLAG_ACK, FIRST, connection.acknowledgedByPeer(), WIDE, 5);
         assertThat(connection.available()).isZero();
 
-        script.pass(Duration.ofDays(2).toMillis()).take(FLAG_ACK, FIRST, connection.acknowledgedByPeer(), WIDE, 5);
+        script.advanceTime(Duration.ofDays(2).toMillis())
+                .take(FLAG_ACK, FIRST, connection.acknowledgedByPeer(), WIDE, 5);
         assertThat(connection.available()).isEqualTo(5);
 
         script.timestamp--;

@@ -73,7 +73,7 @@ final class Wire {
     }
 
     /** Advances the time and runs the timers. */
-    void pass(long nanos) {
+    void advanceTime(long nanos) {
         now += nanos;
         client.tick(now);
         server.tick(now);

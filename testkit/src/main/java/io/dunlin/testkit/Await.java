@@ -10,8 +10,8 @@ import java.util.function.Supplier;
  * the CPU from them.
  */
 public final class Await {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
-    private static final Duration PAUSE = Duration.ofMillis(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
     private Await() {}
 
@@ -31,12 +31,12 @@ public final class Await {
      * @throws AssertionError if the condition is still false after one minute
      */
     public static void await(Supplier<String> state, BooleanSupplier condition) {
-        long end = System.nanoTime() + LIMIT.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
                 throw new AssertionError("condition not met within one minute: " + state.get());
             }
-            LockSupport.parkNanos(PAUSE.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 }

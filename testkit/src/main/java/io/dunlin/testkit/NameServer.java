@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /** Builds the command line of a dnsmasq that ignores the host's configuration and uses only the given settings. */
 public final class NameServer {
-    private static final List<String> ALONE = List.of(
+    private static final List<String> BASE_COMMAND = List.of(
             "dnsmasq",
             "--keep-in-foreground",
             "--conf-file=/dev/null",
@@ -23,6 +23,6 @@ public final class NameServer {
      *     {@code --host-record=a.test,192.0.2.7}
      */
     public static String[] command(String... settings) {
-        return Stream.concat(ALONE.stream(), Stream.of(settings)).toArray(String[]::new);
+        return Stream.concat(BASE_COMMAND.stream(), Stream.of(settings)).toArray(String[]::new);
     }
 }

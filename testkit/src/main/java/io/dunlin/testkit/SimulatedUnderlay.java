@@ -167,13 +167,13 @@ public final class SimulatedUnderlay {
                 if (batch.isDropped(i)) {
                     continue;
                 }
-                Host goal = hosts.get(new IpAddress(batch.peerHigh(i), batch.peerLow(i)));
-                if (goal == null) {
+                Host destination = hosts.get(new IpAddress(batch.peerHigh(i), batch.peerLow(i)));
+                if (destination == null) {
                     batch.drop(i, DropReason.UNDERLAY_UNREACHABLE);
                     continue;
                 }
                 for (int k = 0; k < batch.segments(i); k++) {
-                    carry(address, goal, datagram(batch, i, k));
+                    carry(address, destination, datagram(batch, i, k));
                 }
             }
         }

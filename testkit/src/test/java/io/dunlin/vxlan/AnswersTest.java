@@ -81,7 +81,7 @@ class AnswersTest {
     }
 
     @Test
-    void answersNothingButAWholeAndRightEchoRequest() {
+    void answersOnlyValidUnfragmentedEchoRequests() {
         var request = Transport.icmp(8, 0, 1, payload(16));
         var request6 = Transport.icmpv6(128, 0, 1, payload(16));
         assertThat(isEchoed(ipv4().carrying(Transport.icmp(0, 0, 1, NOTHING)).bytes()))
@@ -130,7 +130,7 @@ class AnswersTest {
     }
 
     @Test
-    void saysFragmentationNeededWithTheMtuAsRfc1191Has() {
+    void sendsFragmentationNeededPerRfc1191() {
         byte[] packet = ipv4().carrying(Transport.udp(1, 2, payload(1473))).bytes();
         byte[] quote = Arrays.copyOf(packet, 576 - 28);
         assertThat(tooBig(packet))
@@ -139,7 +139,7 @@ class AnswersTest {
     }
 
     @Test
-    void saysPacketTooBigWithTheMtuAsRfc4443Has() {
+    void sendsPacketTooBigPerRfc4443() {
         byte[] packet = ipv6().carrying(Transport.udp(1, 2, payload(1400))).bytes();
         byte[] quote = Arrays.copyOf(packet, 1280 - 48);
         assertThat(tooBig(packet))
@@ -150,7 +150,7 @@ class AnswersTest {
     }
 
     @Test
-    void quotesAShortPacketWhole() {
+    void quotesAShortPacketEntirely() {
         byte[] packet = ipv4().carrying(Transport.udp(1, 2, payload(101))).bytes();
         assertThat(tooBig(packet))
                 .isEqualTo(Ipv4PacketOfAnswer.of("10.0.0.1", "10.0.0.2", Transport.icmp(3, 4, 1400, packet)));
@@ -247,7 +247,7 @@ class AnswersTest {
     }
 
     @Test
-    void lowersTheSegmentSizeOfSynAndSynAckAndKeepsTheChecksumRight() {
+    void clampsTheMssOfSynAndSynAckWithAValidChecksum() {
         for (int flags : new int[] {Transport.SYN, Transport.SYN | Transport.ACK}) {
             assertClamped(
                     ipv4().carrying(syn(flags, mss(1460))).bytes(),
@@ -283,7 +283,7 @@ class AnswersTest {
     }
 
     @Test
-    void leavesAloneWhatFitsOrIsNoSyn() {
+    void ignoresASmallMssAndOtherSegments() {
         assertUnclamped(ipv4().carrying(syn(Transport.SYN, mss(1360))).bytes());
         assertUnclamped(ipv4().carrying(syn(Transport.SYN, mss(536))).bytes());
         assertUnclamped(ipv6().carrying(syn(Transport.SYN, mss(1340))).bytes());
@@ -299,7 +299,7 @@ class AnswersTest {
     }
 
     @Test
-    void leavesAloneOptionsThatDoNotParse() {
+    void ignoresMalformedOptions() {
         assertUnclamped(ipv4().carrying(syn(Transport.SYN, Frames.bytes(0, 0, 0, 0), mss(1460)))
                 .bytes());
         assertUnclamped(ipv4().carrying(syn(Transport.SYN, Frames.bytes(99, 0, 0, 0), mss(1460)))

@@ -30,8 +30,8 @@ final class Deliveries implements AutoCloseable {
 
     private final List<Integer> vnis = new ArrayList<>();
 
-    Deliveries(int slots, int room) {
-        batch = new PacketBatch(slots, room, slots + 512);
+    Deliveries(int slots, int slotBytes) {
+        batch = new PacketBatch(slots, slotBytes, slots + 512);
         coalescer = new GroCoalescer(batch.capacity(), PacketBatch.MAX_SEGMENTS);
         coalescer.begin();
     }
@@ -168,7 +168,9 @@ final class Deliveries implements AutoCloseable {
             assertThat(vnis.get(part)).isEqualTo(vnis.get(first));
             byte[] arrived = finished(given.get(part));
             assertThat(SlowPacket.isChecksumRight(arrived)).isTrue();
-            assertThat(meaning(segments.get(k))).as("part %d of %s", k, parts).isEqualTo(meaning(arrived));
+            assertThat(normalized(segments.get(k)))
+                    .as("part %d of %s", k, parts)
+                    .isEqualTo(normalized(arrived));
         }
     }
 
@@ -190,7 +192,7 @@ final class Deliveries implements AutoCloseable {
      * Normalizes the insignificant fields of a packet: the identification of an atomic datagram, and the two forms of a
      * zero TCP checksum.
      */
-    private static byte[] meaning(byte[] packet) {
+    private static byte[] normalized(byte[] packet) {
         byte[] clean = packet.clone();
         if (SlowPacket.isAtomicIpv4(clean)) {
             SlowPacket.put16(clean, 4, 0);

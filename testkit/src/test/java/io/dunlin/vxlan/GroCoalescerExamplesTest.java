@@ -51,26 +51,26 @@ class GroCoalescerExamplesTest {
     }
 
     @Test
-    void startsAnewBehindALoss() {
+    void restartsAfterALoss() {
         List<byte[]> s = tcp(6);
         assertThat(delivered(s.get(0), s.get(1), s.get(3), s.get(4), s.get(5)))
                 .containsExactly(these(0, 1), these(2, 3, 4));
     }
 
     @Test
-    void startsAnewWithADuplicate() {
+    void restartsAtADuplicate() {
         List<byte[]> s = tcp(3);
         assertThat(delivered(s.get(0), s.get(1), s.get(1), s.get(2))).containsExactly(these(0, 1), these(2, 3));
     }
 
     @Test
-    void leavesAloneWhatIsOutOfOrder() {
+    void doesNotCoalesceOutOfOrderSegments() {
         List<byte[]> s = tcp(3);
         assertThat(delivered(s.get(1), s.get(0), s.get(2))).containsExactly(these(0), these(1), these(2));
     }
 
     @Test
-    void joinsFlowsSideBySide() {
+    void coalescesInterleavedFlows() {
         List<byte[]> a = tcp(3);
         List<byte[]> b = udp(3, SIZE);
         assertThat(delivered(a.get(0), b.get(0), b.get(1), a.get(1), b.get(2), a.get(2)))
@@ -78,7 +78,7 @@ class GroCoalescerExamplesTest {
     }
 
     @Test
-    void endsWithPushAndFin() {
+    void stopsAtPushAndFin() {
         for (int ending : new int[] {SlowPacket.PSH, SlowPacket.FIN, SlowPacket.PSH | SlowPacket.FIN}) {
             List<byte[]> s = tcp(5);
             SlowPacket.put8(s.get(2), 33, Transport.ACK | ending);
@@ -93,7 +93,7 @@ class GroCoalescerExamplesTest {
     }
 
     @Test
-    void keepsCongestionEchoAndEndsWhereItChanges() {
+    void keepsCongestionEchoAndStopsWhenItChanges() {
         List<byte[]> s = tcp(1000, 4, Transport.ACK | 0x40);
         assertThat(delivered(s.toArray(byte[][]::new))).containsExactly(these(0, 1, 2, 3));
         SlowPacket.put8(s.get(2), 33, Transport.ACK);
@@ -102,7 +102,7 @@ class GroCoalescerExamplesTest {
     }
 
     @Test
-    void neverJoinsCongestionMarksToPacketsWithoutThem() {
+    void neverCoalescesMarkedWithUnmarkedPackets() {
         List<byte[]> s = tcp(4);
         SlowPacket.put8(s.get(2), 1, 3); // congestion experienced (RFC 3168)
         SlowPacket.fixIpv4Checksum(s.get(2));
@@ -110,7 +110,7 @@ class GroCoalescerExamplesTest {
     }
 
     @Test
-    void joinsNothingToWhatHasAnyOtherFlag() {
+    void neverCoalescesSegmentsWithOtherFlags() {
         for (int flag : new int[] {Transport.SYN, Transport.RST, 0x20, SlowPacket.CWR}) {
             List<byte[]> s = tcp(3);
             SlowPacket.put8(s.get(1), 33, Transport.ACK | flag);
@@ -122,7 +122,7 @@ class GroCoalescerExamplesTest {
     }
 
     @Test
-    void endsWithAShorterOneAndBeforeALongerOne() {
+    void stopsAfterAShorterSegmentAndBeforeALongerOne() {
         List<byte[]> longer = udp(4, SIZE);
         List<byte[]> shorter = udp(4, SIZE - 1);
         assertThat(delivered(longer.get(0), longer.get(1), shorter.get(0), shorter.get(1)))
@@ -141,12 +141,12 @@ class GroCoalescerExamplesTest {
         "5.15.0, 64",
         "unknown, 64"
     })
-    void joinsAsManyDatagramsAsTheKernelTakes(String release, int most) {
+    void coalescesAsManyDatagramsAsTheKernelAccepts(String release, int most) {
         assertThat(new KernelRelease(release).mostDatagrams()).isEqualTo(most);
     }
 
     @Test
-    void joinsNoMoreThan128() {
+    void coalescesAtMost128Segments() {
         assertThat(delivered(udp(131, 10).toArray(byte[][]::new)))
                 .satisfiesExactly(
                         first -> assertThat(first).hasSize(128),
@@ -158,7 +158,7 @@ class GroCoalescerExamplesTest {
      * exceed the limit.
      */
     @Test
-    void joinsNoMoreThanAnIpPacketHolds() {
+    void coalescesAtMostOneFullIpPacket() {
         byte[] whole = Ipv4Packet.of("10.0.0.2", "10.0.0.3")
                 .carrying(Transport.tcp(1, 2, Transport.ACK, OPTIONS, payload(45 * 1448)))
                 .bytes();
@@ -174,7 +174,7 @@ class GroCoalescerExamplesTest {
     }
 
     @Test
-    void joinsFragmentablePacketsOnlyWhereIdentificationsCountUp() {
+    void coalescesFragmentablePacketsOnlyWithConsecutiveIds() {
         byte[] whole = Ipv4Packet.of("10.0.0.2", "10.0.0.3")
                 .flagsAndOffset(0)
                 .carrying(Transport.udp(1, 2, payload(4 * SIZE)))
@@ -198,7 +198,7 @@ class GroCoalescerExamplesTest {
     }
 
     @Test
-    void leavesUdpWithoutAChecksumAsItIs() {
+    void leavesUdpWithoutAChecksumUnchanged() {
         byte[] whole = Ipv4Packet.of("10.0.0.2", "10.0.0.3")
                 .carrying(Transport.udp(1, 2, payload(3 * SIZE)))
                 .bytes();
@@ -207,7 +207,7 @@ class GroCoalescerExamplesTest {
     }
 
     @Test
-    void endsWithAnAcknowledgmentOfTheSameFlow() {
+    void stopsAtAnAcknowledgmentOfTheSameFlow() {
         List<byte[]> s = tcp(4);
         byte[] ack = Ipv4Packet.of("10.0.0.2", "10.0.0.3")
                 .carrying(Transport.tcp(1000, 80, Transport.ACK, OPTIONS, new byte[0]))
@@ -217,7 +217,7 @@ class GroCoalescerExamplesTest {
     }
 
     @Test
-    void keepsNetworksApart() {
+    void isolatesNetworks() {
         List<byte[]> s = tcp(4);
         try (var deliveries = new Deliveries(4, 2000)) {
             for (int i = 0; i < 4; i++) {
@@ -229,7 +229,7 @@ class GroCoalescerExamplesTest {
     }
 
     @Test
-    void forgetsTheLastBatch() {
+    void keepsNoStateBetweenBatches() {
         List<byte[]> s = tcp(4);
         try (var deliveries = new Deliveries(4, 2000)) {
             deliveries.receive(List.of(s.get(0)));

@@ -15,24 +15,24 @@ import net.jqwik.api.Property;
  */
 class GroCoalescerScheduleTest {
     private static final int SLOTS = 256;
-    private static final int ROOM = 4096;
+    private static final int SLOT_BYTES = 4096;
     private static final int STRIPPED = 22;
 
     @Property
-    void joinsNothingWrongly(@ForAll long seed) {
+    void neverCoalescesIncorrectly(@ForAll long seed) {
         var random = new Random(seed);
         run(Traffic.of(random), random);
     }
 
     /** This seed produces a packet whose valid checksum equals its partial checksum. */
     @Example
-    void joinsNothingWronglyWhereAChecksumLooksUnfinished() {
-        joinsNothingWrongly(2772);
+    void neverCoalescesIncorrectlyWhenAChecksumLooksPartial() {
+        neverCoalescesIncorrectly(2772);
     }
 
     /** Guards against the property above passing vacuously. */
     @Example
-    void joinsManyAndLeavesMany() {
+    void theTrafficHasBothCoalescedAndSinglePackets() {
         int joined = 0;
         int alone = 0;
         for (int seed = 0; seed < 50; seed++) {
@@ -47,7 +47,7 @@ class GroCoalescerScheduleTest {
     }
 
     private static List<List<Integer>> run(List<Arrival> arrivals, Random random) {
-        try (var deliveries = new Deliveries(SLOTS, ROOM)) {
+        try (var deliveries = new Deliveries(SLOTS, SLOT_BYTES)) {
             boolean together = random.nextBoolean();
             for (int from = 0; from < arrivals.size(); ) {
                 int to = together ? endOfReceive(arrivals, from) : from + 1;
@@ -73,14 +73,14 @@ class GroCoalescerScheduleTest {
         while (to < arrivals.size()
                 && to - from < 128
                 && arrivals.get(to).packet().length == length
-                && bytes + STRIPPED + length <= ROOM) {
+                && bytes + STRIPPED + length <= SLOT_BYTES) {
             bytes += STRIPPED + length;
             to++;
         }
         boolean tail = to < arrivals.size()
                 && to - from < 128
                 && arrivals.get(to).packet().length < length
-                && bytes + STRIPPED + length <= ROOM;
+                && bytes + STRIPPED + length <= SLOT_BYTES;
         return tail ? to + 1 : to;
     }
 }

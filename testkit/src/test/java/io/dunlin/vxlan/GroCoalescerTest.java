@@ -22,7 +22,7 @@ class GroCoalescerTest {
     }
 
     @Property
-    void givesBackWhatWasCutFromOneSlot(@ForAll("superPackets") SuperPacket given) {
+    void restoresSegmentsReceivedInOneSlot(@ForAll("superPackets") SuperPacket given) {
         List<byte[]> segments = given.segments();
         int room = segments.size() * (segments.getFirst().length + STRIPPED);
         // As many adjacent segments as fit into one receive.
@@ -31,17 +31,17 @@ class GroCoalescerTest {
             for (int from = 0; from < segments.size(); from += together) {
                 deliveries.receive(segments.subList(from, Math.min(from + together, segments.size())));
             }
-            assertGivesBack(deliveries, given);
+            assertRestores(deliveries, given);
         }
     }
 
     @Property
-    void givesBackWhatWasCutFromASlotEach(@ForAll("superPackets") SuperPacket given) {
+    void restoresSegmentsReceivedInSeparateSlots(@ForAll("superPackets") SuperPacket given) {
         List<byte[]> segments = given.segments();
         int room = Math.max(segments.getFirst().length + STRIPPED, 576);
         try (var deliveries = new Deliveries(segments.size(), room)) {
             segments.forEach(segment -> deliveries.receive(List.of(segment)));
-            assertGivesBack(deliveries, given);
+            assertRestores(deliveries, given);
         }
     }
 
@@ -50,8 +50,7 @@ class GroCoalescerTest {
      * others are.
      */
     @Property(tries = 200)
-    void joinsUnfragmentablePacketsWhateverTheirIdentifications(
-            @ForAll("superPackets") SuperPacket given, @ForAll Random random) {
+    void coalescesUnfragmentablePacketsWithAnyIds(@ForAll("superPackets") SuperPacket given, @ForAll Random random) {
         List<byte[]> segments = given.segments();
         boolean atomic = SlowPacket.isAtomicIpv4(given.bytes());
         for (byte[] segment : segments.subList(1, segments.size())) {
@@ -62,11 +61,11 @@ class GroCoalescerTest {
         }
         try (var deliveries = new Deliveries(segments.size(), Math.max(segments.getFirst().length + STRIPPED, 576))) {
             segments.forEach(segment -> deliveries.receive(List.of(segment)));
-            assertGivesBack(deliveries, given);
+            assertRestores(deliveries, given);
         }
     }
 
-    private static void assertGivesBack(Deliveries deliveries, SuperPacket given) {
+    private static void assertRestores(Deliveries deliveries, SuperPacket given) {
         PacketBatch batch = deliveries.batch;
         var all = new ArrayList<Integer>();
         for (int i = 0; i < batch.count(); i++) {

@@ -141,7 +141,7 @@ class HeaderRunTest {
 
     @ParameterizedTest
     @EnumSource
-    void goesOnWithTheNextSegmentAsTheStagesWould(Kind kind) {
+    void continuesWithTheNextSegmentLikeTheStages(Kind kind) {
         for (int bytes : new int[] {1000, 999, 1, 0}) {
             byte[] second = kind.datagram(bytes);
             if (kind.tcp) {
@@ -159,7 +159,7 @@ class HeaderRunTest {
 
     @ParameterizedTest
     @EnumSource
-    void stopsWhereAHeaderDiffers(Kind kind) {
+    void stopsWhenAHeaderDiffers(Kind kind) {
         byte[] first = kind.datagram(1000);
         int ip = BEFORE_IP;
         Stream<Integer> anyOf = Stream.of(
@@ -193,7 +193,7 @@ class HeaderRunTest {
 
     @ParameterizedTest
     @EnumSource
-    void stopsWhereAPacketIsNotRightByItself(Kind kind) {
+    void stopsAtAnInvalidPacket(Kind kind) {
         byte[] first = kind.datagram(1000);
         int ip = BEFORE_IP;
         assertThat(goesOn(first, kind.datagram(1001))).as("longer").isFalse();
@@ -252,7 +252,7 @@ class HeaderRunTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPV4_TCP", "IPV4_UDP"})
-    void neverBeginsWithAFragmentOrOptions(Kind kind) {
+    void neverStartsWithAFragmentOrOptions(Kind kind) {
         byte[] fragment = kind.datagram(1000); // The length including its header is a multiple of 8.
         fragment[BEFORE_IP + 6] = 0x20; // more fragments
         assertThat(goesOn(summed(fragment), summed(fragment))).isFalse();

@@ -283,7 +283,7 @@ class IpCheckTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 6, 17, 58})
-    void dropsATransportHeaderThatIsCutAnywhere(int protocol) {
+    void dropsATransportHeaderTruncatedAtAnyLength(int protocol) {
         int header = protocol == 6 ? 20 : 8;
         byte[] whole = protocol == 6
                 ? Transport.tcp(1, 2, 0, NOTHING, NOTHING).bytes()

@@ -130,7 +130,7 @@ class LegalPacketsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("legalPackets")
-    void dropsALegalPacketThatIsCutAnywhere(String what, byte[] packet) {
+    void dropsALegalPacketTruncatedAtAnyLength(String what, byte[] packet) {
         for (int length = 0; length < packet.length; length++) {
             DropReason expected = length < (packet[0] >>> 4 == 4 ? 20 : 40) ? DropReason.IP_TRUNCATED : null;
             DropReason reason = OnePacket.check(Arrays.copyOf(packet, length));
@@ -146,7 +146,7 @@ class LegalPacketsTest {
     }
 
     @Test
-    void findsTheTransportHeaderBehindOptionsAndExtensions() {
+    void findsTheTransportHeaderAfterOptionsAndExtensions() {
         try (var one =
                 OnePacket.checked(ipv4().options(1, 1, 1, 0).carrying(TCP).bytes())) {
             assertThat(one.batch.transport(0) - one.batch.start(0)).isEqualTo(24);
@@ -169,7 +169,7 @@ class LegalPacketsTest {
     }
 
     @Test
-    void cutsOffEthernetsPadding() {
+    void stripsEthernetPadding() {
         for (byte[] packet : new byte[][] {ipv4().bytes(), ipv6().bytes()}) {
             try (var one = OnePacket.checked(Arrays.copyOf(packet, packet.length + 18))) {
                 assertThat(one.bytes()).isEqualTo(packet);
@@ -211,7 +211,7 @@ class LegalPacketsTest {
     }
 
     @Test
-    void tellsFlowsApart() {
+    void distinguishesFlows() {
         var flows = Stream.of(
                         ipv4().bytes(),
                         ipv4("10.0.0.3", "10.0.0.2").bytes(),
@@ -248,7 +248,7 @@ class LegalPacketsTest {
     }
 
     @Test
-    void aPacketThatIsHashedAnewKeepsItsFlowAlsoAsAFragment() {
+    void aRehashedPacketKeepsItsFlowEvenAsAFragment() {
         Transport udp = Transport.udp(1, 2, payload(24));
         for (byte[] packet : new byte[][] {
             ipv4().bytes(),

@@ -143,7 +143,7 @@ class NeighbourAnswerTest {
     }
 
     @Test
-    void tellsAllNodesThatAProbedAddressIsTaken() {
+    void advertisesToAllNodesThatAProbedAddressIsTaken() {
         try (var one = new OnePacket(
                 solicitation("::", SOLICITED_NODE, "fd00::2", macOption(14, 1)).bytes())) {
             assertThat(NeighbourAnswer.answerNeighbour(one.batch, 0, table, VNI, ASKER))
@@ -253,7 +253,7 @@ class NeighbourAnswerTest {
     }
 
     @Test
-    void dropsASolicitationThatIsCutAnywhere() {
+    void dropsASolicitationTruncatedAtAnyLength() {
         byte[] right = solicitation("fd00::3", SOLICITED_NODE, "fd00::2", macOption(1, ASKER))
                 .bytes();
         for (int length = 41; length < right.length; length++) {

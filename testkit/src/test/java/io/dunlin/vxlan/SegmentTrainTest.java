@@ -107,7 +107,7 @@ class SegmentTrainTest {
 
     @ParameterizedTest
     @EnumSource
-    void joinsUpToTheLimitsOfASuperPacket(Kind kind) {
+    void coalescesUpToTheLimitsOfAGroPacket(Kind kind) {
         assertSame(train(kind, 200, 7), _ -> {});
         assertSame(train(kind, 100, 1398), _ -> {});
         assertThat(inTrains).isGreaterThan(280);
@@ -126,7 +126,7 @@ class SegmentTrainTest {
     }
 
     @Test
-    void aDatagramThatCameAnotherWayIsNoPartOfIt() {
+    void excludesADatagramThatArrivedDifferently() {
         List<byte[]> datagrams = train(Kind.IPV4_TCP, 6, 5);
         assertSame(datagrams, batch -> batch.setPeer(ODD_ONE, 0, 1));
         assertSame(datagrams, batch -> batch.setPeer(ODD_ONE, 1, 0));
@@ -137,7 +137,7 @@ class SegmentTrainTest {
     }
 
     @Test
-    void datagramsKeepAnIdentificationThatCountsAndAMissingChecksum() {
+    void datagramsKeepASignificantIdAndAMissingChecksum() {
         List<byte[]> datagrams = train(Kind.IPV4_UDP, 6, 5);
         identify(datagrams.get(ODD_ONE), BEFORE_IP, 77);
         assertSame(datagrams, _ -> {});

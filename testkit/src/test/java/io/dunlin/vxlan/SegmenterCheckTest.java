@@ -91,7 +91,7 @@ class SegmenterCheckTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("superPacketsThatCannotBe")
-    void refusesASuperPacketThatCannotBeCut(String what, byte[] packet, int size) {
+    void rejectsAGsoPacketThatCannotBeSegmented(String what, byte[] packet, int size) {
         assertThat(check(packet, size)).as(what).isEqualTo(DropReason.OFFLOAD);
     }
 
@@ -116,12 +116,12 @@ class SegmenterCheckTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("superPacketsAtALimit")
-    void takesASuperPacketAtALimit(String what, byte[] packet, int size) {
+    void acceptsAGsoPacketAtALimit(String what, byte[] packet, int size) {
         assertThat(check(packet, size)).as(what).isNull();
     }
 
     @Test
-    void takesASuperPacketWithoutPayloadForAnOrdinaryOne() {
+    void treatsAGsoPacketWithoutPayloadAsOrdinary() {
         Transport empty = Transport.tcp(1000, 80, Transport.ACK, NOTHING, NOTHING);
         for (byte[] packet : new byte[][] {
             ipv4().carrying(empty).bytes(), ipv6().carrying(empty).bytes()
@@ -150,7 +150,7 @@ class SegmenterCheckTest {
         "20, 65555, false",
         "65535, 131070, false"
     })
-    void takesAChecksumThatLiesWithinThePacketAlone(int from, int at, boolean taken) {
+    void acceptsOnlyChecksumOffsetsWithinThePacket(int from, int at, boolean taken) {
         byte[] packet = ipv4().carrying(UDP).bytes();
         assertThat(packet).hasSize(1308);
         for (int size : new int[] {0, 700}) {
@@ -167,7 +167,7 @@ class SegmenterCheckTest {
     }
 
     @Test
-    void knowsTheLargestPacketThatLeaves() {
+    void computesTheLargestOutgoingPacket() {
         try (OnePacket one = OnePacket.checked(ipv4().carrying(TCP).bytes())) {
             assertThat(Segmenter.largest(one.batch, 0)).isEqualTo(1320);
             one.batch.setSegmentSize(0, 999);

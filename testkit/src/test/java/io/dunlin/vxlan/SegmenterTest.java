@@ -31,7 +31,7 @@ class SegmenterTest {
     }
 
     @Property
-    void cutsAsTheModelDoes(@ForAll("superPackets") SuperPacket given, @ForAll @IntRange(max = 46) int before) {
+    void segmentsLikeTheModel(@ForAll("superPackets") SuperPacket given, @ForAll @IntRange(max = 46) int before) {
         List<byte[]> expected = given.segments();
         try (OnePacket one = described(given);
                 var judge = new PacketBatch(1, 65_535)) {
@@ -58,7 +58,7 @@ class SegmenterTest {
                         one.slice(batch.head(0, k) + before, headers),
                         one.slice(batch.body(0, k), batch.bodyLength(0, k)));
                 assertThat(segment).as("segment %d", k).isEqualTo(expected.get(k));
-                assertIsRight(judge, segment);
+                assertValid(judge, segment);
                 total += before + segment.length;
             }
             assertThat(batch.totalLength(0)).isEqualTo(total);
@@ -67,7 +67,7 @@ class SegmenterTest {
     }
 
     /** Asserts the invariants of every segment, independently of the model. */
-    private static void assertIsRight(PacketBatch judge, byte[] segment) {
+    private static void assertValid(PacketBatch judge, byte[] segment) {
         judge.clear();
         judge.memory().put(judge.nextStart(), segment);
         judge.append(segment.length);
@@ -92,7 +92,7 @@ class SegmenterTest {
     }
 
     @Property
-    void completesAPartialChecksumAndLeavesAloneACompleteOne(@ForAll("superPackets") SuperPacket any) {
+    void completesOnlyPartialChecksums(@ForAll("superPackets") SuperPacket any) {
         var given = new SuperPacket(any.bytes(), 65_535, any.partial());
         byte[] expected = given.bytes().clone();
         if (given.partial()) {

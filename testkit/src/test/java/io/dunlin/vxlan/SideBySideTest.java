@@ -61,7 +61,7 @@ class SideBySideTest {
     /** An error is 50 bytes longer than its quote, and the packet may exceed the MTU by only one byte. */
     @ParameterizedTest(name = "IPv4, MTU {0}")
     @ValueSource(ints = {576, 577, 600, 1279, 1400})
-    void saysFragmentationNeededWithinThePlaceOfThePacket(int mtu) {
+    void fragmentationNeededFitsThePacketsSpace(int mtu) {
         byte[] packet = Ipv4Packet.of("10.0.0.3", "10.0.0.2")
                 .carrying(Transport.udp(1, 2, payload(mtu - 28 + 1)))
                 .bytes();
@@ -70,7 +70,7 @@ class SideBySideTest {
 
     @ParameterizedTest(name = "IPv6, MTU {0}")
     @ValueSource(ints = {576, 1000, 1231, 1232, 1279, 1280, 1281, 1300, 1400})
-    void saysPacketTooBigWithinThePlaceOfThePacket(int mtu) {
+    void packetTooBigFitsThePacketsSpace(int mtu) {
         byte[] packet = Ipv6Packet.of("fd00::3", "fd00::2")
                 .carrying(Transport.udp(1, 2, payload(mtu - 48 + 1)))
                 .bytes();
@@ -102,7 +102,7 @@ class SideBySideTest {
     /** The reply includes a MAC address option, which a probe must not have (RFC 4862), so it is 8 bytes longer. */
     @ParameterizedTest(name = "datagram {0}")
     @ValueSource(ints = {0, 1, 2})
-    void answersANeighbourProbeOnlyWhereThereIsRoom(int index) {
+    void answersANeighbourProbeOnlyIfTheReplyFits(int index) {
         byte[] probe = Ipv6Packet.of("::", "ff02::1:ff00:2")
                 .hopLimit(255)
                 .carrying(Frames.solicitation("fd00::2", new byte[0]))

@@ -21,7 +21,7 @@ import net.jqwik.api.Combinators;
  */
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 record SuperPacket(byte[] bytes, int size, boolean partial) {
-    private static final int ROOM = 65_535;
+    private static final int MAX_PACKET = 65_535;
     private static final int ACK = 0x10;
     private static final int ECE = 0x40;
 
@@ -48,7 +48,7 @@ record SuperPacket(byte[] bytes, int size, boolean partial) {
     private static Arbitrary<SuperPacket> built(Build build) {
         // jqwik shrinks the values that determine the length. Everything else is derived from the seed.
         Arbitrary<Integer> payload = Arbitraries.oneOf(
-                Arbitraries.integers().between(1, 300), Arbitraries.integers().between(1, ROOM));
+                Arbitraries.integers().between(1, 300), Arbitraries.integers().between(1, MAX_PACKET));
         return Combinators.combine(
                         Arbitraries.longs().withoutEdgeCases(),
                         payload,
@@ -61,7 +61,7 @@ record SuperPacket(byte[] bytes, int size, boolean partial) {
         boolean tcp = random.nextInt(3) > 0;
         int transport = tcp ? 20 + random.nextInt(11) * 4 : 8;
         int ip = ipv6 ? 40 + 8 * random.nextInt(6) : 20 + random.nextInt(11) * 4;
-        byte[] packet = packet(random, ipv6, ip, tcp, transport, Math.min(payload, ROOM - ip - transport));
+        byte[] packet = packet(random, ipv6, ip, tcp, transport, Math.min(payload, MAX_PACKET - ip - transport));
         if (tcp) {
             SlowPacket.put8(packet, SlowPacket.flags(packet), random.nextInt(256));
             SlowPacket.put16(packet, SlowPacket.transport(packet) + 18, random.nextInt(0x10000));
@@ -75,7 +75,7 @@ record SuperPacket(byte[] bytes, int size, boolean partial) {
         boolean tcp = random.nextInt(3) > 0;
         int transport = tcp ? 20 + random.nextInt(11) * 4 : 8;
         int ip = ipv6 ? 40 : 20;
-        int bytes = Math.min(Math.max(payload, 2), ROOM - ip - transport);
+        int bytes = Math.min(Math.max(payload, 2), MAX_PACKET - ip - transport);
         byte[] packet = packet(random, ipv6, ip, tcp, transport, bytes);
         if (tcp) {
             int flags = ACK | random.nextInt(256) & (ECE | SlowPacket.PSH | SlowPacket.FIN);

@@ -39,7 +39,7 @@ class SuperPacketAnswersTest {
     // ---- MSS
 
     @Test
-    void lowersTheSegmentSizeOfASynWhosePartialChecksumIsThenComplete() {
+    void clampsTheMssOfASynAndCompletesItsPartialChecksum() {
         byte[] options = {1, 2, 4, 5, (byte) 0xb4, 4, 2, 0}; // An MSS of 1460 at an odd offset.
         byte[] clamped = options.clone();
         for (byte[] packet : bothVersions(Transport.tcp(1, 2, Transport.SYN, options, payload(3)))) {
@@ -58,7 +58,7 @@ class SuperPacketAnswersTest {
     }
 
     @Test
-    void leavesAPartialChecksumPartialWhereNothingIsLowered() {
+    void keepsAPartialChecksumIfNothingIsClamped() {
         byte[] options = {2, 4, 2, 0};
         for (byte[] packet : bothVersions(Transport.tcp(1, 2, Transport.SYN, options, payload(3)))) {
             try (OnePacket one = partial(packet)) {
@@ -71,7 +71,7 @@ class SuperPacketAnswersTest {
 
     /** With TCP Fast Open (RFC 7413), a SYN carries data and may be a GSO packet. */
     @Test
-    void lowersTheSegmentSizeInEachSegmentOfASyn() {
+    void clampsTheMssInEachSegmentOfASyn() {
         byte[] options = {2, 4, 5, (byte) 0xb4};
         for (byte[] packet : bothVersions(Transport.tcp(1, 2, Transport.SYN, options, payload(3000)))) {
             byte[] expected = packet.clone();
@@ -94,7 +94,7 @@ class SuperPacketAnswersTest {
     // ---- too big
 
     @Test
-    void answersASuperPacketOfTooLargeSegmentsWithOneOrdinaryPacket() {
+    void answersAGsoPacketOfOversizedSegmentsWithOneOrdinaryPacket() {
         for (byte[] packet : bothVersions(Transport.tcp(1, 2, Transport.ACK, new byte[12], payload(60_000)))) {
             boolean ipv4 = SlowPacket.isIpv4(packet);
             try (OnePacket one = partial(packet)) {
@@ -143,7 +143,7 @@ class SuperPacketAnswersTest {
     }
 
     @Test
-    void completesTheChecksumOfAnOrdinaryPacketThatLeaves() {
+    void completesTheChecksumOfAnOutgoingOrdinaryPacket() {
         for (byte[] packet : bothVersions(Transport.udp(1, 2, payload(25)))) {
             byte[] whole = packet.clone();
             try (OnePacket one = partial(packet)) {

@@ -15,7 +15,7 @@ import java.util.Random;
  */
 final class Traffic {
     private static final int ACK = 0x10;
-    private static final int MOST_PACKETS = 200;
+    private static final int MAX_PACKETS = 200;
 
     /** A received packet and its network. Different networks may use the same addresses, protocol and ports. */
     record Arrival(@SuppressWarnings("ArrayRecordComponent") byte[] packet, int vni) {}
@@ -31,7 +31,7 @@ final class Traffic {
     static List<Arrival> of(Random random) {
         var traffic = new Traffic(random);
         var senders = new ArrayList<List<Arrival>>();
-        int most = MOST_PACKETS;
+        int most = MAX_PACKETS;
         for (int i = 1 + random.nextInt(5); i > 0; i--) {
             List<Arrival> sender = traffic.sender();
             senders.add(sender.subList(0, Math.min(most, sender.size())));

@@ -124,7 +124,7 @@ class VxlanStagesTest {
     }
 
     @Test
-    void dropsADatagramThatIsCutAnywhereInItsHeaders() {
+    void dropsADatagramTruncatedAnywhereInItsHeaders() {
         byte[] datagram = Frames.vxlan(VNI, frame(IPV4));
         for (int length = 0; length < 22; length++) {
             assertThat(decap(Arrays.copyOf(datagram, length), VTEP))
@@ -135,7 +135,7 @@ class VxlanStagesTest {
     }
 
     @Test
-    void hearsOnlyVtepsOfTheNetwork() {
+    void acceptsOnlyVtepsOfTheNetwork() {
         byte[] datagram = Frames.vxlan(VNI, frame(IPV4));
         assertThat(decap(datagram, VTEP)).isNull();
         assertThat(decap(datagram, IpAddress.parse("192.0.2.2"))).isEqualTo(DropReason.UNKNOWN_VTEP);
@@ -149,7 +149,7 @@ class VxlanStagesTest {
     }
 
     @Test
-    void leavesAloneWhatWasDroppedBefore() {
+    void skipsPacketsThatWereAlreadyDropped() {
         try (var one = new OnePacket(new byte[3])) {
             one.batch.drop(0, DropReason.DATAGRAM_TRUNCATED);
             var decap = new VxlanDecap(1);

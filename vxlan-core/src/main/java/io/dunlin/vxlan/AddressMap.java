@@ -152,7 +152,7 @@ public final class AddressMap<V> {
                 return null;
             }
             long present = keys[slot * WIDTH + PRESENT];
-            return (present & bit(low)) == 0 ? null : values[first(slot) + before(present, low)];
+            return (present & bit(low)) == 0 ? null : values[first(slot) + rank(present, low)];
         }
 
         /**
@@ -189,7 +189,7 @@ public final class AddressMap<V> {
          */
         boolean put(int slot, long low, Object value) {
             long present = keys[slot * WIDTH + PRESENT];
-            int index = first(slot) + before(present, low);
+            int index = first(slot) + rank(present, low);
             boolean added = (present & bit(low)) == 0;
             if (added) {
                 if (count == values.length) {
@@ -207,7 +207,7 @@ public final class AddressMap<V> {
         /** Removes an address, which must be present. */
         void remove(int slot, long low) {
             long present = keys[slot * WIDTH + PRESENT];
-            int index = first(slot) + before(present, low);
+            int index = first(slot) + rank(present, low);
             System.arraycopy(values, index + 1, values, index, count - index - 1);
             values[--count] = null;
             moveFirst(slot, -1);
@@ -282,7 +282,7 @@ public final class AddressMap<V> {
         }
 
         /** Returns the number of lower addresses present in the block. */
-        private static int before(long present, long low) {
+        private static int rank(long present, long low) {
             return Long.bitCount(present & bit(low) - 1);
         }
     }
@@ -320,7 +320,7 @@ public final class AddressMap<V> {
                     size += page.put(slot, low, value) ? 1 : 0;
                     return;
                 }
-                makeRoom(hash, page);
+                splitOrGrow(hash, page);
             }
         }
 
@@ -353,7 +353,7 @@ public final class AddressMap<V> {
             return owned;
         }
 
-        private void makeRoom(long hash, Page page) {
+        private void splitOrGrow(long hash, Page page) {
             if (page.depth == MAX_DEPTH) {
                 var larger = new Page(page.depth, page.slots() * 2, page.count, this);
                 for (int slot = 0; slot < page.slots(); slot++) {

@@ -110,17 +110,17 @@ public final class ForwardingTable {
         }
 
         public void putRoute(Vni vni, IpAddress address, Route route) {
-            forget(vni, address);
+            releaseVtep(vni, address);
             Route kept = route instanceof Route.Remote remote ? count(vni, remote, 1) : route;
             routeEdit.put(vni.value(), address.high(), address.low(), kept);
         }
 
         public void removeRoute(Vni vni, IpAddress address) {
-            forget(vni, address);
+            releaseVtep(vni, address);
             routeEdit.remove(vni.value(), address.high(), address.low());
         }
 
-        private void forget(Vni vni, IpAddress address) {
+        private void releaseVtep(Vni vni, IpAddress address) {
             if (routeEdit.get(vni.value(), address.high(), address.low()) instanceof Route.Remote before) {
                 count(vni, before, -1);
             }

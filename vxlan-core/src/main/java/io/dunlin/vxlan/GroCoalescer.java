@@ -58,7 +58,7 @@ public final class GroCoalescer {
     private final int[] joined;
 
     private final SegmentTrain train = new SegmentTrain();
-    private final int mostDatagrams;
+    private final int maxDatagrams;
     private int joinedCount;
     private long segments;
 
@@ -71,9 +71,9 @@ public final class GroCoalescer {
         this(capacity, KernelRelease.here().mostDatagrams());
     }
 
-    /** @param mostDatagrams the maximum number of UDP datagrams in one GRO packet */
-    GroCoalescer(int capacity, int mostDatagrams) {
-        this.mostDatagrams = mostDatagrams;
+    /** @param maxDatagrams the maximum number of UDP datagrams in one GRO packet */
+    GroCoalescer(int capacity, int maxDatagrams) {
+        this.maxDatagrams = maxDatagrams;
         joined = new int[capacity];
         begin();
     }
@@ -100,13 +100,13 @@ public final class GroCoalescer {
         }
         if (first[lane] != PacketBatch.NO_PACKET
                 && network[lane] == vni
-                && isAlike(batch, index, lane, bytesBefore)
+                && hasMatchingHeaders(batch, index, lane, bytesBefore)
                 && follows(batch, index, lane)) {
             if (!verified[lane]) {
-                verified[lane] = isChecksumRight(batch, first[lane]);
+                verified[lane] = isChecksumValid(batch, first[lane]);
             }
             if (verified[lane]) {
-                joinIfRight(batch, index, lane);
+                joinIfChecksumValid(batch, index, lane);
                 return;
             }
         }
@@ -120,7 +120,7 @@ public final class GroCoalescer {
     public void addRepeating(PacketBatch batch, int index, int vni) {
         int lane = lane(batch.flow(index));
         if (first[lane] != PacketBatch.NO_PACKET && verified[lane] && follows(batch, index, lane)) {
-            joinIfRight(batch, index, lane);
+            joinIfChecksumValid(batch, index, lane);
         } else {
             add(batch, index, vni);
         }
@@ -139,9 +139,9 @@ public final class GroCoalescer {
             return index + 1;
         }
         int bytes = batch.length(index);
-        int most = batch.protocol(index) == IpProtocol.TCP ? PacketBatch.MAX_SEGMENTS : mostDatagrams;
-        int room = Math.min(most - parts[lane], (MAX_PACKET - headers[lane] - payload[lane]) / bytes);
-        int end = train.end(batch, index, headers[lane], Math.min(batch.count(), index + 1 + room));
+        int maxSegments = batch.protocol(index) == IpProtocol.TCP ? PacketBatch.MAX_SEGMENTS : maxDatagrams;
+        int remaining = Math.min(maxSegments - parts[lane], (MAX_PACKET - headers[lane] - payload[lane]) / bytes);
+        int end = train.end(batch, index, headers[lane], Math.min(batch.count(), index + 1 + remaining));
         for (int i = index + 1; i < end; i++) {
             batch.strip(i, VxlanEncap.OVERHEAD + headers[lane]);
             batch.join(first[lane], i - 1, i);
@@ -197,7 +197,7 @@ public final class GroCoalescer {
      * Returns whether the packet's IP header and ports match those of the lane. {@link HeaderRun} compares the same
      * fields.
      */
-    private boolean isAlike(PacketBatch batch, int index, int lane, int bytesBefore) {
+    private boolean hasMatchingHeaders(PacketBatch batch, int index, int lane, int bytesBefore) {
         Memory memory = batch.memory();
         int head = first[lane];
         int ip = batch.start(index);
@@ -235,20 +235,20 @@ public final class GroCoalescer {
                 ? TcpHeader.sequence(memory, transport) == nextSequence[lane]
                         && TcpHeader.areAlike(
                                 memory, batch.transport(head), transport, headers[lane] - (transport - ip))
-                : parts[lane] < mostDatagrams
+                : parts[lane] < maxDatagrams
                         && UdpHeader.datagramLength(memory, transport) == UdpHeader.LENGTH + bytes
                         && UdpHeader.checksum(memory, transport) != NO_CHECKSUM;
     }
 
-    private void joinIfRight(PacketBatch batch, int index, int lane) {
-        if (isChecksumRight(batch, index)) {
+    private void joinIfChecksumValid(PacketBatch batch, int index, int lane) {
+        if (isChecksumValid(batch, index)) {
             join(batch, index, lane);
         } else {
             first[lane] = PacketBatch.NO_PACKET;
         }
     }
 
-    private static boolean isChecksumRight(PacketBatch batch, int index) {
+    private static boolean isChecksumValid(PacketBatch batch, int index) {
         if (batch.isOpened(index) || batch.isChecksumPartial(index)) {
             return true;
         }

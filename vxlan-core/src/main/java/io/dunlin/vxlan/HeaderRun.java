@@ -24,7 +24,7 @@ public final class HeaderRun {
 
     private int first = PacketBatch.NO_PACKET;
     private int firstIp;
-    private int longest;
+    private int maxLength;
 
     /**
      * The partial checksum that {@link PeerOffloads} expects in a packet of {@link #unfinishedLength} bytes. Cached
@@ -56,7 +56,7 @@ public final class HeaderRun {
                 && !(ipv4 && Ipv4Header.isFragment(batch.memory(), ip))) {
             first = index;
             firstIp = ip;
-            longest = batch.length(index);
+            maxLength = batch.length(index);
             unfinishedLength = 0;
         } else {
             end();
@@ -82,7 +82,7 @@ public final class HeaderRun {
         int bytes = batch.length(index) - BEFORE_IP;
         int ipHeader = batch.transport(first) - firstIp;
         int transport = ip + ipHeader;
-        if (bytes > longest
+        if (bytes > maxLength
                 || bytes < ipHeader + UdpHeader.LENGTH
                 || !VxlanHeader.areEqual(memory, firstIp - BEFORE_IP, at)
                 || !EthernetHeader.areEqual(memory, firstIp - EthernetHeader.LENGTH, at + VxlanHeader.LENGTH)

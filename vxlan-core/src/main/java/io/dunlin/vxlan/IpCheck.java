@@ -39,24 +39,24 @@ public final class IpCheck {
 
     /** Validates a packet that starts with its IP header, and drops it if it is invalid. */
     public static void check(PacketBatch batch, int index) {
-        DropReason fault = fault(batch, index);
-        if (fault != null) {
-            batch.drop(index, fault);
+        DropReason validate = validate(batch, index);
+        if (validate != null) {
+            batch.drop(index, validate);
         }
     }
 
-    private static @Nullable DropReason fault(PacketBatch batch, int i) {
+    private static @Nullable DropReason validate(PacketBatch batch, int i) {
         if (batch.length(i) == 0) {
             return DropReason.IP_TRUNCATED;
         }
         return switch (IpHeader.version(batch.memory(), batch.start(i))) {
-            case 4 -> faultOfIpv4(batch, i);
-            case 6 -> faultOfIpv6(batch, i);
+            case 4 -> validateIpv4(batch, i);
+            case 6 -> validateIpv6(batch, i);
             default -> DropReason.IP_VERSION;
         };
     }
 
-    private static @Nullable DropReason faultOfIpv4(PacketBatch batch, int i) {
+    private static @Nullable DropReason validateIpv4(PacketBatch batch, int i) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
         if (!Ipv4Header.checkLength(batch.length(i))) {
@@ -99,10 +99,10 @@ public final class IpCheck {
         }
         long from = FlowHash.address(source);
         long to = FlowHash.address(destination);
-        return faultOfTransport(batch, i, from, to, protocol, ip + header, payload, offset, more);
+        return validateTransport(batch, i, from, to, protocol, ip + header, payload, offset, more);
     }
 
-    private static @Nullable DropReason faultOfIpv6(PacketBatch batch, int i) {
+    private static @Nullable DropReason validateIpv6(PacketBatch batch, int i) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
         if (!Ipv6Header.checkLength(batch.length(i))) {
@@ -170,7 +170,7 @@ public final class IpCheck {
         }
         long from = FlowHash.address(sourceHigh, sourceLow);
         long to = FlowHash.address(destinationHigh, destinationLow);
-        return faultOfTransport(batch, i, from, to, next, at, left, offset, more);
+        return validateTransport(batch, i, from, to, next, at, left, offset, more);
     }
 
     /**
@@ -187,7 +187,7 @@ public final class IpCheck {
                 && !(protocol == IpProtocol.TCP && offset == 8);
     }
 
-    private static @Nullable DropReason faultOfTransport(
+    private static @Nullable DropReason validateTransport(
             PacketBatch batch, int i, long from, long to, int protocol, int at, int bytes, int offset, boolean more) {
         if (offset != 0) {
             batch.setTransport(i, protocol, PacketBatch.NO_TRANSPORT);

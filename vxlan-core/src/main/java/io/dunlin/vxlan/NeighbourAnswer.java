@@ -98,7 +98,7 @@ public final class NeighbourAnswer {
         boolean probe = sourceHigh == 0 && sourceLow == 0;
         if (!NeighbourMessage.areOptionsRight(memory, icmp, bytes)
                 || sourceHigh >>> 56 == 0xff
-                || probe && !isProbeRight(memory, ip, icmp, bytes)) {
+                || probe && !isProbeValid(memory, ip, icmp, bytes)) {
             return DropReason.ND_MALFORMED;
         }
         long targetHigh = NeighbourMessage.targetHigh(memory, icmp);
@@ -133,7 +133,7 @@ public final class NeighbourAnswer {
      * Returns whether a duplicate address detection probe is sent to the solicited-node multicast address and has no
      * source link-layer address option (RFC 4861 section 7.1.1).
      */
-    private static boolean isProbeRight(Memory memory, int ip, int icmp, int bytes) {
+    private static boolean isProbeValid(Memory memory, int ip, int icmp, int bytes) {
         return Ipv6Header.destinationHigh(memory, ip) == ALL_NODES_HIGH
                 && Ipv6Header.destinationLow(memory, ip) >>> 24 == SOLICITED_NODE_PREFIX
                 && !NeighbourMessage.hasOption(memory, icmp, bytes, NeighbourMessage.OPTION_SOURCE_MAC);

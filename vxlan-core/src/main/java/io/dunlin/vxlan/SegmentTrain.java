@@ -40,11 +40,11 @@ final class SegmentTrain {
         int ip = batch.start(leader) - headers;
         int ipHeader = batch.transport(leader) - ip;
         boolean isTcp = batch.protocol(leader) == IpProtocol.TCP;
-        int end = endOfAlike(batch, leader, BEFORE_IP + headers + batch.length(leader), limit);
+        int end = endOfSameLengthAndOrigin(batch, leader, BEFORE_IP + headers + batch.length(leader), limit);
         if (end == leader + 1) {
             return end;
         }
-        learn(batch.memory(), ip - BEFORE_IP, BEFORE_IP + headers);
+        loadPattern(batch.memory(), ip - BEFORE_IP, BEFORE_IP + headers);
         // The JIT compiles several short loops sooner and better than one long loop.
         if (ipHeader == Ipv4Header.LENGTH) {
             ignore(Ipv4Header.IDENTIFICATION);
@@ -58,17 +58,17 @@ final class SegmentTrain {
             end = endOfSequence(batch, leader, BEFORE_IP + ipHeader, end);
         } else {
             ignore(ipHeader + UdpHeader.CHECKSUM);
-            end = endOfSummed(batch, leader, BEFORE_IP + ipHeader, end);
+            end = endOfChecksummed(batch, leader, BEFORE_IP + ipHeader, end);
         }
         end = endOfPattern(batch, leader, end);
-        return batch.isOpened(leader) ? end : endOfRightChecksums(batch, leader, ip, end);
+        return batch.isOpened(leader) ? end : endOfValidChecksums(batch, leader, ip, end);
     }
 
     /**
      * Returns the index after the datagrams with the leader's length and origin. The length check is the bounds check
      * for all later reads.
      */
-    private static int endOfAlike(PacketBatch batch, int leader, int length, int limit) {
+    private static int endOfSameLengthAndOrigin(PacketBatch batch, int leader, int length, int limit) {
         int i = leader + 1;
         while (i < limit
                 && batch.length(i) == length
@@ -86,7 +86,7 @@ final class SegmentTrain {
      * Loads the pattern and resets the mask. The last word may extend past the packet, at most into
      * {@link PacketBatch#TAILROOM}.
      */
-    private void learn(Memory memory, int at, int bytes) {
+    private void loadPattern(Memory memory, int at, int bytes) {
         words = Math.ceilDiv(bytes, Long.BYTES);
         for (int w = 0; w < words; w++) {
             pattern[w] = memory.i64(at + w * Long.BYTES);
@@ -132,7 +132,7 @@ final class SegmentTrain {
         return i;
     }
 
-    private static int endOfSummed(PacketBatch batch, int leader, int beforeUdp, int limit) {
+    private static int endOfChecksummed(PacketBatch batch, int leader, int beforeUdp, int limit) {
         int i = leader + 1;
         while (i < limit && UdpHeader.checksum(batch.memory(), batch.start(i) + beforeUdp) != NO_CHECKSUM) {
             i++;
@@ -156,7 +156,7 @@ final class SegmentTrain {
         return differences == 0;
     }
 
-    private static int endOfRightChecksums(PacketBatch batch, int leader, int leaderIp, int limit) {
+    private static int endOfValidChecksums(PacketBatch batch, int leader, int leaderIp, int limit) {
         Memory memory = batch.memory();
         int before = BEFORE_IP + batch.transport(leader) - leaderIp;
         int bytes = batch.start(leader) + batch.length(leader) - batch.transport(leader);

@@ -42,10 +42,10 @@ public final class Segmenter {
      * inconsistent with it. A GSO packet whose payload fits in one segment becomes an ordinary packet.
      */
     public static void check(PacketBatch batch, int index) {
-        if (batch.isChecksumPartial(index) && !isChecksumPlaced(batch, index)) {
+        if (batch.isChecksumPartial(index) && !isChecksumInBounds(batch, index)) {
             batch.drop(index, DropReason.OFFLOAD);
         } else if (batch.isSuperPacket(index)) {
-            if (!isCuttable(batch, index)) {
+            if (!isSegmentable(batch, index)) {
                 batch.drop(index, DropReason.OFFLOAD);
             } else if (batch.length(index) - headers(batch, index) <= batch.segmentSize(index)) {
                 batch.setOrdinary(index);
@@ -53,13 +53,13 @@ public final class Segmenter {
         }
     }
 
-    private static boolean isChecksumPlaced(PacketBatch batch, int index) {
+    private static boolean isChecksumInBounds(PacketBatch batch, int index) {
         return batch.checksumFrom(index) >= batch.start(index)
                 && batch.checksumAt(index) >= batch.checksumFrom(index)
                 && batch.checksumAt(index) + 2 <= batch.start(index) + batch.length(index);
     }
 
-    private static boolean isCuttable(PacketBatch batch, int index) {
+    private static boolean isSegmentable(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int transport = batch.transport(index);
         if (transport == PacketBatch.NO_TRANSPORT) {
@@ -135,19 +135,19 @@ public final class Segmenter {
             memory.copy(ip - before, batch.head(index, k), before + headers);
         }
         if (IpHeader.version(memory, ip) == 4) {
-            cutIpv4(batch, index, before, headers);
+            segmentIpv4(batch, index, before, headers);
         } else {
-            cutIpv6(batch, index, before, headers);
+            segmentIpv6(batch, index, before, headers);
         }
         if (batch.protocol(index) == IpProtocol.TCP) {
-            cutTcp(batch, index, before, headers);
+            segmentTcp(batch, index, before, headers);
         } else {
-            cutUdp(batch, index, before);
+            segmentUdp(batch, index, before);
         }
         batch.setChecksumComplete(index);
     }
 
-    private static void cutIpv4(PacketBatch batch, int index, int before, int headers) {
+    private static void segmentIpv4(PacketBatch batch, int index, int before, int headers) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         int identification = Ipv4Header.identification(memory, ip);
@@ -159,7 +159,7 @@ public final class Segmenter {
         }
     }
 
-    private static void cutIpv6(PacketBatch batch, int index, int before, int headers) {
+    private static void segmentIpv6(PacketBatch batch, int index, int before, int headers) {
         int segments = batch.segments(index);
         for (int k = 0; k < segments; k++) {
             int length = headers - Ipv6Header.LENGTH + batch.bodyLength(index, k);
@@ -167,7 +167,7 @@ public final class Segmenter {
         }
     }
 
-    private static void cutTcp(PacketBatch batch, int index, int before, int headers) {
+    private static void segmentTcp(PacketBatch batch, int index, int before, int headers) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         int tcp = batch.transport(index);
@@ -191,7 +191,7 @@ public final class Segmenter {
         }
     }
 
-    private static void cutUdp(PacketBatch batch, int index, int before) {
+    private static void segmentUdp(PacketBatch batch, int index, int before) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         int udp = batch.transport(index);

@@ -33,13 +33,13 @@ public final class VxlanDecap {
      * header.
      */
     public void decap(PacketBatch batch, int index, ForwardingTable table) {
-        DropReason fault = fault(batch, index, table);
-        if (fault != null) {
-            batch.drop(index, fault);
+        DropReason validate = validate(batch, index, table);
+        if (validate != null) {
+            batch.drop(index, validate);
         }
     }
 
-    private @Nullable DropReason fault(PacketBatch batch, int i, ForwardingTable table) {
+    private @Nullable DropReason validate(PacketBatch batch, int i, ForwardingTable table) {
         Memory memory = batch.memory();
         int at = batch.start(i);
         if (!VxlanHeader.checkLength(batch.length(i))) {

@@ -150,7 +150,7 @@ class AddressMapTest {
     }
 
     @Test
-    void tellsScopesAndBothHalvesOfAnAddressApart() {
+    void distinguishesScopesAndBothAddressHalves() {
         var edit = AddressMap.<String>empty().edit();
         edit.put(1, 2, 3, "a");
         edit.put(2, 2, 3, "b");
@@ -167,7 +167,7 @@ class AddressMapTest {
     }
 
     @Test
-    void keepsNeighboursInOrderAsTheyComeAndGo() {
+    void keepsABlockOrderedAcrossInsertsAndRemovals() {
         // Insert all 64 addresses of a block from the middle outwards, then remove them from both ends.
         AddressMap<Long> map = AddressMap.empty();
         for (long n = 0; n < 64; n++) {

@@ -29,7 +29,7 @@ class ForwardingTableTest {
     }
 
     @Test
-    void hearsAVtepAsLongAsARouteLeadsToIt() {
+    void aVtepIsAMemberWhileARoutePointsToIt() {
         ForwardingTable none = ForwardingTable.empty();
         ForwardingTable one = none.with(edit -> edit.putRoute(RED, A, new Route.Remote(NORTH, 1)));
         ForwardingTable two = one.with(edit -> edit.putRoute(RED, B, new Route.Remote(NORTH, 2)));
@@ -44,7 +44,7 @@ class ForwardingTableTest {
     }
 
     @Test
-    void hearsAVtepInItsOwnNetworkOnly() {
+    void vtepMembershipIsPerNetwork() {
         var table = ForwardingTable.empty().with(edit -> edit.putRoute(RED, A, new Route.Remote(NORTH, 1)));
         assertThat(isVtep(table, BLUE, NORTH)).isFalse();
         assertThat(isVtep(table, RED, SOUTH)).isFalse();
@@ -80,7 +80,7 @@ class ForwardingTableTest {
     }
 
     @Test
-    void removingWhatIsNotThereChangesNothing() {
+    void removingAMissingRouteChangesNothing() {
         var table = ForwardingTable.empty().with(edit -> edit.putRoute(RED, A, new Route.Remote(NORTH, 1)));
         var same = table.with(edit -> {
             edit.removeRoute(BLUE, A);
@@ -105,7 +105,7 @@ class ForwardingTableTest {
     }
 
     @Test
-    void snapshotsStayAsTheyWere() {
+    void snapshotsAreImmutable() {
         var network = new ForwardingTable.Network(RED, 1450, false, null, null);
         var before = ForwardingTable.empty().with(edit -> {
             edit.putNetwork(network);
@@ -124,7 +124,7 @@ class ForwardingTableTest {
     }
 
     @Test
-    void countsVtepsAsAModelDoes() {
+    void vtepReferenceCountsMatchAModel() {
         long seed = 20_26;
         var random = new Random(seed);
         var model = new HashMap<Long, Long>();

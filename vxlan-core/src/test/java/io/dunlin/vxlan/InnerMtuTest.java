@@ -20,7 +20,7 @@ class InnerMtuTest {
 
     /** The value 1408 was observed with a Linux peer. */
     @Test
-    void encryptionTakesWhatItNeedsAndNotAByteMore() {
+    void encryptionOverheadIsExact() {
         assertThat(InnerMtu.of(1500, true, true)).isEqualTo(1408);
         assertThat(InnerMtu.overhead(1500, true, true)).isEqualTo(92);
         for (int underlay = 1280; underlay < 1300; underlay++) {

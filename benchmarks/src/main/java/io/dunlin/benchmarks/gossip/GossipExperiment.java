@@ -17,8 +17,8 @@ final class GossipExperiment {
     private static final int AGENTS = 50;
     private static final List<Integer> VICTIMS = List.of(7, 17, 27, 37, 47);
     private static final long SETTLE_MILLIS = 10_000;
-    private static final long QUIET_MILLIS = 20_000;
-    private static final long PATIENCE_MILLIS = 90_000;
+    private static final long IDLE_MILLIS = 20_000;
+    private static final long TIMEOUT_MILLIS = 90_000;
 
     private GossipExperiment() {}
 
@@ -71,14 +71,14 @@ final class GossipExperiment {
 
     private static Result measure(Swarm swarm) throws IOException, InterruptedException {
         int agents = swarm.agents();
-        long joined = swarm.await("join", (long) agents * agents, PATIENCE_MILLIS);
+        long joined = swarm.await("join", (long) agents * agents, TIMEOUT_MILLIS);
         if (joined < (long) agents * agents) {
             throw new IllegalStateException("only " + joined + " of " + agents * agents + " joins were seen");
         }
         Thread.sleep(SETTLE_MILLIS);
         long cpu = swarm.cpuMillis();
-        Thread.sleep(QUIET_MILLIS);
-        double cpuPerAgent = (swarm.cpuMillis() - cpu) / (QUIET_MILLIS / 1000.0) / agents;
+        Thread.sleep(IDLE_MILLIS);
+        double cpuPerAgent = (swarm.cpuMillis() - cpu) / (IDLE_MILLIS / 1000.0) / agents;
         double mibPerAgent = swarm.memoryKib() / 1024.0 / agents;
 
         long killed = System.currentTimeMillis();
@@ -86,7 +86,7 @@ final class GossipExperiment {
             swarm.kill(victim);
         }
         long expected = (long) (agents - VICTIMS.size()) * VICTIMS.size();
-        long seen = swarm.await("leave", expected, PATIENCE_MILLIS);
+        long seen = swarm.await("leave", expected, TIMEOUT_MILLIS);
         return result(swarm.events("leave"), killed, expected - seen, cpuPerAgent, mibPerAgent);
     }
 

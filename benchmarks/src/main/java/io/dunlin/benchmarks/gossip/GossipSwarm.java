@@ -34,7 +34,7 @@ final class GossipSwarm {
                     config =
                             config.join(HostPort.text(members.getFirst().local().address()));
                 }
-                members.add(Gossip.start(config, new Teller(name), threads));
+                members.add(Gossip.start(config, new EventPrinter(name), threads));
             }
             for (String line = commands.readLine(); line != null; line = commands.readLine()) {
                 members.get(Integer.parseInt(line.substring("stop ".length()))).close();
@@ -43,23 +43,23 @@ final class GossipSwarm {
         }
     }
 
-    private record Teller(String agent) implements GossipListener {
+    private record EventPrinter(String agent) implements GossipListener {
         @Override
         public void joined(Member member) {
-            tell("join", member);
+            print("join", member);
         }
 
         @Override
         public void left(Member member) {
-            tell("leave", member);
+            print("leave", member);
         }
 
         @Override
         public void failed(Member member) {
-            tell("leave", member);
+            print("leave", member);
         }
 
-        private void tell(String kind, Member member) {
+        private void print(String kind, Member member) {
             System.out.println("{\"agent\":\"" + agent + "\",\"ev\":\"" + kind + "\",\"name\":\"" + member.name()
                     + "\",\"t\":" + System.currentTimeMillis() + "}");
         }

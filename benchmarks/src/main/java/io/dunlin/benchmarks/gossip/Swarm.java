@@ -62,14 +62,14 @@ final class Swarm implements AutoCloseable {
         processes.add(process);
         Thread.ofVirtual().start(() -> {
             try (var lines = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8))) {
-                lines.lines().forEach(this::take);
+                lines.lines().forEach(this::parseEvent);
             } catch (IOException | UncheckedIOException e) {
                 // The process was killed. Its earlier events have been recorded.
             }
         });
     }
 
-    private synchronized void take(String line) {
+    private synchronized void parseEvent(String line) {
         String kind = group(KIND, line);
         if (kind.equals("ready") && seed.isEmpty()) {
             seed = group(ADDRESS, line);

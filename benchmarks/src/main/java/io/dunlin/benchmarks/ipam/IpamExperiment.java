@@ -27,10 +27,10 @@ public final class IpamExperiment {
     private static final int ADDRESSES = (1 << 24) - 3;
 
     private final IntFunction<Requester> requesters;
-    private final String who;
+    private final String label;
 
-    private IpamExperiment(String who, IntFunction<Requester> requesters) {
-        this.who = who;
+    private IpamExperiment(String label, IntFunction<Requester> requesters) {
+        this.label = label;
         this.requesters = requesters;
     }
 
@@ -153,18 +153,18 @@ public final class IpamExperiment {
      * after any of them a thread may be given a two-megabyte allocation buffer.
      */
     private static long used() {
-        long least = Long.MAX_VALUE;
+        long min = Long.MAX_VALUE;
         for (int i = 0; i < 2 * 4; i++) {
             System.gc();
-            least = Math.min(
-                    least,
+            min = Math.min(
+                    min,
                     ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
         }
-        return least;
+        return min;
     }
 
     private void report(String what, double nanos, long bytes, int count) {
-        System.out.printf("| %s | %s | %.0f | %,d | %.3f |%n", what, who, nanos, bytes, (double) bytes / count);
+        System.out.printf("| %s | %s | %.0f | %,d | %.3f |%n", what, label, nanos, bytes, (double) bytes / count);
     }
 
     /** Keeps the state reachable, so that it is not collected before it is measured. */

@@ -28,11 +28,11 @@ public final class NamesServer {
         Zone zone = Zone.of(ZoneSpec.named("backend"))
                 .with(edit -> IntStream.range(0, hosts)
                         .forEach(n -> edit.putEndpoint("host-" + n, List.of(IpAddress.ofIpv4(0x0a00_0000 + n)))));
-        UpstreamConfig nobody = UpstreamConfig.of(List.of());
+        UpstreamConfig noUpstreams = UpstreamConfig.of(List.of());
         var random = new SecureRandom();
         var exchange = new SocketExchange(random, System::nanoTime);
-        var upstreams = new Upstreams(() -> nobody, _ -> false, exchange, random, System::nanoTime);
-        try (var forwarder = new Forwarder(nobody, upstreams);
+        var upstreams = new Upstreams(() -> noUpstreams, _ -> false, exchange, random, System::nanoTime);
+        try (var forwarder = new Forwarder(noUpstreams, upstreams);
                 var server = DnsServer.start(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                         () -> zone,

@@ -33,8 +33,8 @@ public final class SocketLoad {
     static final int ECHO = 9002;
     static final int WEB = 80;
 
-    private static final int PIECE = 128 << 10;
-    private static final int QUESTION = 64;
+    private static final int CHUNK = 128 << 10;
+    private static final int MESSAGE_BYTES = 64;
     private static final int PARALLEL = 16;
     private static final byte[] REQUEST = "GET / HTTP/1.1\r\nHost: web\r\nConnection: close\r\n\r\n".getBytes(UTF_8);
 
@@ -62,27 +62,27 @@ public final class SocketLoad {
 
     private static void run(SocketFactory client, ServerSocketFactory server) throws IOException, InterruptedException {
         serve(server.createServerSocket(SINK), socket -> {
-            var piece = new byte[PIECE];
+            var chunk = new byte[CHUNK];
             int bytes = 0;
             while (bytes >= 0) {
-                bytes = socket.getInputStream().read(piece);
+                bytes = socket.getInputStream().read(chunk);
             }
         });
         serve(server.createServerSocket(ECHO), socket -> {
             socket.setTcpNoDelay(true);
-            var question = new byte[QUESTION];
-            while (socket.getInputStream().readNBytes(question, 0, QUESTION) == QUESTION) {
-                socket.getOutputStream().write(question);
+            var message = new byte[MESSAGE_BYTES];
+            while (socket.getInputStream().readNBytes(message, 0, MESSAGE_BYTES) == MESSAGE_BYTES) {
+                socket.getOutputStream().write(message);
             }
         });
         var load = new SocketLoad(client);
         System.out.println("ready");
-        var orders = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-        for (String line = orders.readLine(); line != null; line = orders.readLine()) {
-            try (var order = new Scanner(line)) {
-                String what = order.next();
-                String address = order.next();
-                long nanos = TimeUnit.SECONDS.toNanos(order.nextInt());
+        var commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        for (String line = commands.readLine(); line != null; line = commands.readLine()) {
+            try (var command = new Scanner(line)) {
+                String what = command.next();
+                String address = command.next();
+                long nanos = TimeUnit.SECONDS.toNanos(command.nextInt());
                 System.out.println(
                         switch (what) {
                             case "stream" -> load.stream(address, nanos);
@@ -119,13 +119,13 @@ public final class SocketLoad {
 
     private double stream(String address, long nanos) throws IOException {
         try (Socket socket = client.createSocket(address, SINK)) {
-            var piece = new byte[PIECE];
+            var chunk = new byte[CHUNK];
             var out = socket.getOutputStream();
             long sent = 0;
             long begin = System.nanoTime();
             while (System.nanoTime() - begin < nanos) {
-                out.write(piece);
-                sent += PIECE;
+                out.write(chunk);
+                sent += CHUNK;
             }
             socket.shutdownOutput();
             int end = socket.getInputStream().read(); // Returns when the sink has received everything.
@@ -139,14 +139,14 @@ public final class SocketLoad {
     private double answers(String address, long nanos) throws IOException {
         try (Socket socket = client.createSocket(address, ECHO)) {
             socket.setTcpNoDelay(true);
-            var question = new byte[QUESTION];
+            var message = new byte[MESSAGE_BYTES];
             var times = new long[1 << 20];
             int count = 0;
             long begin = System.nanoTime();
             long before = begin;
             while (before - begin < nanos && count < times.length) {
-                socket.getOutputStream().write(question);
-                if (socket.getInputStream().readNBytes(question, 0, QUESTION) != QUESTION) {
+                socket.getOutputStream().write(message);
+                if (socket.getInputStream().readNBytes(message, 0, MESSAGE_BYTES) != MESSAGE_BYTES) {
                     throw new IOException("the echo server closed the connection");
                 }
                 long now = System.nanoTime();

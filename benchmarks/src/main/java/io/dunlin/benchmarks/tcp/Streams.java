@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs concurrent TCP streams and measures the throughput of each. */
 final class Streams implements AutoCloseable {
-    private static final int PIECE = 1 << 16;
+    private static final int CHUNK = 1 << 16;
     private static final int DIAL_MILLIS = 30_000;
 
     private final List<Closeable> senders = new ArrayList<>();
@@ -60,10 +60,10 @@ final class Streams implements AutoCloseable {
     }
 
     private static void receive(Socket socket, AtomicLong count) {
-        var piece = new byte[PIECE];
+        var chunk = new byte[CHUNK];
         try {
             InputStream input = socket.getInputStream();
-            for (int read = input.read(piece); read >= 0; read = input.read(piece)) {
+            for (int read = input.read(chunk); read >= 0; read = input.read(chunk)) {
                 count.addAndGet(read);
             }
         } catch (IOException e) {

@@ -15,7 +15,7 @@ public record Engine(EngineClient client) {
      * The timeout for queries that the daemon answers from memory. While it waits for the driver, the daemon may hold a
      * lock that the query needs, so the driver must not wait indefinitely.
      */
-    private static final Duration SOON = Duration.ofSeconds(5);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
     private static final int SHORT_ID = 12;
 
@@ -40,7 +40,7 @@ public record Engine(EngineClient client) {
      */
     public Optional<Network> network(String id) throws IOException {
         try {
-            JsonNode network = client.get("/networks/" + id, SOON);
+            JsonNode network = client.get("/networks/" + id, QUERY_TIMEOUT);
             var attached = new HashMap<String, Attached>();
             for (Map.Entry<String, JsonNode> each : network.path("Containers").properties()) {
                 Optional<String> container = Optional.of(each.getKey()).filter(key -> !key.startsWith("ep-"));
@@ -59,7 +59,7 @@ public record Engine(EngineClient client) {
 
     /** Returns whether a running container was created with {@code --dns}. */
     public boolean hasOwnDnsServers(String container) throws IOException {
-        return !client.get("/containers/" + container + "/json", SOON)
+        return !client.get("/containers/" + container + "/json", QUERY_TIMEOUT)
                 .path("HostConfig")
                 .path("Dns")
                 .isEmpty();
@@ -67,7 +67,7 @@ public record Engine(EngineClient client) {
 
     /** Returns the daemon's major version. */
     public int majorVersion() throws IOException {
-        String version = client.get("/version", SOON).path("Version").asText();
+        String version = client.get("/version", QUERY_TIMEOUT).path("Version").asText();
         try {
             return Integer.parseInt(version.split("\\.", 2)[0]);
         } catch (NumberFormatException e) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record EngineClient(Path socket) {
     private static final JsonMapper JSON = new JsonMapper();
-    private static final int LONGEST_ANSWER = 8 << 20;
+    private static final int MAX_RESPONSE_SIZE = 8 << 20;
     private static final int BUFFER_SIZE = 1 << 16;
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})[^\r\n]*\r\n");
     private static final String END_OF_HEAD = "\r\n\r\n";
@@ -38,12 +38,12 @@ public record EngineClient(Path socket) {
      * @throws IOException if the daemon is unreachable, or the request times out
      */
     public JsonNode get(String path, Duration limit) throws IOException {
-        return ask("GET", path, null, limit);
+        return request("GET", path, null, limit);
     }
 
     /** Sends a POST request and returns the JSON response. See {@link #get} for the parameters and exceptions. */
     public JsonNode post(String path, @Nullable ObjectNode body, Duration limit) throws IOException {
-        return ask("POST", path, body, limit);
+        return request("POST", path, body, limit);
     }
 
     /**
@@ -62,7 +62,7 @@ public record EngineClient(Path socket) {
 
     /** Sends a DELETE request. */
     public void delete(String path, Duration limit) throws IOException {
-        var _ = ask("DELETE", path, null, limit);
+        var _ = request("DELETE", path, null, limit);
     }
 
     /**
@@ -75,16 +75,16 @@ public record EngineClient(Path socket) {
         return send("GET", path, null, limit);
     }
 
-    private JsonNode ask(String method, String path, @Nullable ObjectNode body, Duration limit) throws IOException {
+    private JsonNode request(String method, String path, @Nullable ObjectNode body, Duration limit) throws IOException {
         try (InputStream response = send(method, path, body, limit)) {
             return lastOf(text(response, method + " " + path));
         }
     }
 
     private static String text(InputStream response, String request) throws IOException {
-        byte[] all = response.readNBytes(LONGEST_ANSWER + 1);
-        if (all.length > LONGEST_ANSWER) {
-            throw new IOException(request + ": the response is longer than " + LONGEST_ANSWER + " bytes");
+        byte[] all = response.readNBytes(MAX_RESPONSE_SIZE + 1);
+        if (all.length > MAX_RESPONSE_SIZE) {
+            throw new IOException(request + ": the response is longer than " + MAX_RESPONSE_SIZE + " bytes");
         }
         return new String(all, StandardCharsets.UTF_8);
     }

@@ -11,7 +11,7 @@ final class PrintableFailure extends Exception {
     private static final long serialVersionUID = 1;
 
     /** The maximum length of the cause chain to follow, because the chain may be cyclic. */
-    private static final int MOST_CAUSES = 16;
+    private static final int MAX_CAUSES = 16;
 
     private PrintableFailure(String text, StackTraceElement[] stack, @Nullable Throwable cause) {
         super(text, cause, false, true);
@@ -22,7 +22,7 @@ final class PrintableFailure extends Exception {
     static Throwable of(Throwable failure) {
         int causes = 0;
         boolean isPrintable = true;
-        for (Throwable each = failure; each != null && causes < MOST_CAUSES; each = each.getCause()) {
+        for (Throwable each = failure; each != null && causes < MAX_CAUSES; each = each.getCause()) {
             isPrintable &= isPrintable(each.toString());
             causes++;
         }

@@ -39,11 +39,11 @@ record BoundPorts(DatagramChannel packets, ServerSocketChannel streams, InetSock
             } catch (BindException e) {
                 packets.close();
                 if (listen.getPort() != 0 || attempt == TRIES) {
-                    throw refused(listen, "TCP", e);
+                    throw bindFailure(listen, "TCP", e);
                 }
             } catch (IOException e) {
                 packets.close();
-                throw refused(listen, "TCP", e);
+                throw bindFailure(listen, "TCP", e);
             }
         }
     }
@@ -56,7 +56,7 @@ record BoundPorts(DatagramChannel packets, ServerSocketChannel streams, InetSock
             return channel.bind(address);
         } catch (IOException | RuntimeException e) {
             channel.close();
-            throw refused(address, "UDP", e);
+            throw bindFailure(address, "UDP", e);
         }
     }
 
@@ -83,14 +83,14 @@ record BoundPorts(DatagramChannel packets, ServerSocketChannel streams, InetSock
         return ip != null && ip.isAnyLocalAddress() ? null : StandardProtocolFamily.INET6;
     }
 
-    private static IOException refused(InetSocketAddress address, String protocol, Exception cause) {
-        String todo = cause instanceof BindException
+    private static IOException bindFailure(InetSocketAddress address, String protocol, Exception cause) {
+        String remedy = cause instanceof BindException
                         && String.valueOf(cause.getMessage()).contains("in use")
                 ? "another program is using the port; choose a different one, or 0 for any free port"
                 : "the address must belong to this host, and this user must be allowed to bind the port";
         return new IOException(
                 "gossip cannot listen on " + HostPort.text(address) + " (" + protocol + "): " + cause.getMessage()
-                        + ": " + todo,
+                        + ": " + remedy,
                 cause);
     }
 }

@@ -12,24 +12,24 @@ import java.util.concurrent.TimeUnit;
  */
 final class Faults {
     private static final PrintableLog LOG = PrintableLog.of(NettyTransport.class.getName());
-    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final TransportCounters counters;
     private final Ticker ticker;
-    private long quietUntil;
+    private long nextLogNanos;
 
     Faults(TransportCounters counters, Ticker ticker) {
         this.counters = counters;
         this.ticker = ticker;
-        this.quietUntil = ticker.nanoTime();
+        this.nextLogNanos = ticker.nanoTime();
     }
 
-    void report(String over, Throwable failure) {
+    void report(String what, Throwable failure) {
         counters.increment(TransportCounter.FAULTS);
         long now = ticker.nanoTime();
-        if (now - quietUntil >= 0) {
-            quietUntil = now + QUIET_NANOS;
-            LOG.error("gossip failed while handling {} from a peer: please report this bug", over, failure);
+        if (now - nextLogNanos >= 0) {
+            nextLogNanos = now + LOG_INTERVAL_NANOS;
+            LOG.error("gossip failed while handling {} from a peer: please report this bug", what, failure);
         }
     }
 }

@@ -33,7 +33,7 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
     private final long timeoutNanos;
     private final MessageCollector collector;
     private @Nullable Future<?> deadline;
-    private boolean isWhole;
+    private boolean isComplete;
     private boolean isRefused;
     private int answerLength;
 
@@ -78,7 +78,7 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
 
     @Override
     public long held() {
-        return collector.taken();
+        return collector.reserved();
     }
 
     @Override
@@ -87,7 +87,7 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
     }
 
     @Override
-    public void giveWay(boolean forMemory) {
+    public void evict(boolean forMemory) {
         refuse(forMemory ? TransportCounter.STREAMS_REFUSED_NO_MEMORY : TransportCounter.STREAMS_REFUSED_TOO_MANY);
     }
 
@@ -97,13 +97,13 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
     }
 
     @Override
-    public boolean take(long bytes) {
+    public boolean reserve(long bytes) {
         return streams.take(this, bytes, ticker.nanoTime());
     }
 
     @Override
-    public void giveBack(long bytes) {
-        streams.giveBack(bytes);
+    public void release(long bytes) {
+        streams.release(bytes);
     }
 
     @Override
@@ -116,7 +116,7 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
     public void channelRead(ChannelHandlerContext context, Object read) {
         var input = (ByteBuf) read;
         try {
-            if (!isWhole && !isRefused) {
+            if (!isComplete && !isRefused) {
                 take(context, input);
             }
         } finally {
@@ -136,14 +136,14 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
     }
 
     private void answer(ChannelHandlerContext context) {
-        isWhole = true;
+        isComplete = true;
         context.channel().config().setAutoRead(false);
         byte[] message = collector.message();
         collector.release();
         byte[] answer = receiver.call(peer, message);
         if (answer == null) {
             context.close();
-        } else if (!answers.take(answer.length)) { // a peer that does not read holds this memory until the deadline
+        } else if (!answers.reserve(answer.length)) { // a peer that does not read holds this memory until the deadline
             refuse(TransportCounter.STREAMS_REFUSED_NO_MEMORY);
         } else {
             answerLength = answer.length;
@@ -170,8 +170,8 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
         }
         streams.remove(this);
         collector.release();
-        answers.giveBack(answerLength);
-        if (!isWhole && !isRefused) {
+        answers.release(answerLength);
+        if (!isComplete && !isRefused) {
             counters.increment(TransportCounter.STREAMS_BROKEN);
         }
     }

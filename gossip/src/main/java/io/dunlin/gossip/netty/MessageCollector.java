@@ -14,14 +14,14 @@ final class MessageCollector {
     /** An upper bound on the message size that exceeds any length the framer accepts. */
     static final int MAX_MESSAGE = 48 << 20;
 
-    private static final int FIRST_CAPACITY = 2048;
+    private static final int INITIAL_CAPACITY = 2048;
     private static final byte[] NONE = {};
 
     private final Framer framer;
     private final StreamMemory memory;
     private final IntFunction<byte[]> arrays;
     private byte[] bytes = NONE;
-    private long taken;
+    private long reserved;
     private int length;
     private int messageLength = Framer.INCOMPLETE;
 
@@ -57,7 +57,7 @@ final class MessageCollector {
         Progress progress = Progress.INCOMPLETE;
         while (progress == Progress.INCOMPLETE && input.isReadable()) {
             int more = input.readableBytes();
-            progress = take(input, length < FIRST_CAPACITY ? Math.min(more, FIRST_CAPACITY - length) : more);
+            progress = take(input, length < INITIAL_CAPACITY ? Math.min(more, INITIAL_CAPACITY - length) : more);
         }
         return progress;
     }
@@ -90,14 +90,15 @@ final class MessageCollector {
         if (needed <= bytes.length) {
             return true;
         }
-        int most = Math.max(needed, messageLength < 0 ? MAX_MESSAGE : messageLength);
-        int capacity = Math.clamp(2L * bytes.length, Math.min(most, Math.max(needed, FIRST_CAPACITY)), most);
+        int maxCapacity = Math.max(needed, messageLength < 0 ? MAX_MESSAGE : messageLength);
+        int capacity =
+                Math.clamp(2L * bytes.length, Math.min(maxCapacity, Math.max(needed, INITIAL_CAPACITY)), maxCapacity);
         // the initial buffer is not charged to the budget
-        long more = capacity <= FIRST_CAPACITY ? 0 : capacity - taken;
-        if (!memory.take(more)) {
+        long more = capacity <= INITIAL_CAPACITY ? 0 : capacity - reserved;
+        if (!memory.reserve(more)) {
             return false;
         }
-        taken += more;
+        reserved += more;
         byte[] larger = arrays.apply(capacity);
         System.arraycopy(bytes, 0, larger, 0, length);
         bytes = larger;
@@ -112,13 +113,13 @@ final class MessageCollector {
     }
 
     /** Returns the reserved memory, in bytes. */
-    long taken() {
-        return taken;
+    long reserved() {
+        return reserved;
     }
 
     /** Returns the memory that the message is known to need, in bytes. */
     long needed() {
-        return Math.max(taken, messageLength);
+        return Math.max(reserved, messageLength);
     }
 
     /** Returns the number of bytes received so far. */
@@ -128,8 +129,8 @@ final class MessageCollector {
 
     /** Releases the reserved memory. No bytes may be added afterwards. */
     void release() {
-        memory.giveBack(taken);
-        taken = 0;
+        memory.release(reserved);
+        reserved = 0;
         bytes = NONE;
     }
 }

@@ -34,19 +34,19 @@ final class NameLookup {
             Consumer<InetSocketAddress> found,
             Consumer<UnknownHostException> failed) {
         Thread.ofPlatform().daemon().name("dunlin-gossip-lookup").start(() -> {
-            Runnable tell;
+            Runnable callback;
             try {
                 InetAddress[] all = InetAddress.getAllByName(name.getHostString());
                 InetAddress best = Arrays.stream(all)
                         .filter(preferred::isInstance)
                         .findFirst()
                         .orElse(all[0]);
-                tell = () -> found.accept(new InetSocketAddress(best, name.getPort()));
+                callback = () -> found.accept(new InetSocketAddress(best, name.getPort()));
             } catch (UnknownHostException e) {
-                tell = () -> failed.accept(e);
+                callback = () -> failed.accept(e);
             }
             try {
-                executor.execute(tell);
+                executor.execute(callback);
             } catch (RejectedExecutionException e) {
                 // the event loop has shut down, so the result is not needed
             }

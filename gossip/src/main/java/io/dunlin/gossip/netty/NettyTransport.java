@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A transport that carries packets over UDP and streams over TCP on one address and port. It runs on a single event
  * loop, whose thread is the protocol thread. Regardless of what peers do, it holds at most
- * {@value #MAX_INBOUND_STREAMS} inbound streams, {@value #MAX_STREAMS_OF_ONE} per IP address, and a small share of the
+ * {@value #MAX_INBOUND_STREAMS} inbound streams, {@value #MAX_STREAMS_PER_ADDRESS} per IP address, and a small share of the
  * heap ({@link StreamLimits}). No stream outlives its deadline, and every rejection is counted. {@link PeerStreams}
  * decides which streams are evicted.
  *
@@ -42,7 +42,7 @@ public final class NettyTransport implements Transport {
     static final int MAX_INBOUND_STREAMS = 128;
 
     /** The maximum number of inbound streams per IP address, so that a single host cannot lock out the others. */
-    static final int MAX_STREAMS_OF_ONE = 48;
+    static final int MAX_STREAMS_PER_ADDRESS = 48;
 
     static final int MAX_OUTBOUND_CALLS = 128;
 
@@ -53,13 +53,13 @@ public final class NettyTransport implements Transport {
      * The maximum number of packets read per event loop iteration, matching Netty's default for other channels. Reading
      * one at a time would let a flood fill the socket buffer.
      */
-    private static final int PACKETS_AT_ONCE = 16;
+    private static final int MAX_PACKETS_PER_READ = 16;
 
     /**
      * The maximum number of reads from one stream per event loop iteration. This is enough for most messages, and keeps
      * a continuous sender from delaying packets.
      */
-    private static final int READS_AT_ONCE = 4;
+    private static final int MAX_READS_PER_ITERATION = 4;
 
     /**
      * The maximum size of the outgoing packet queue, in bytes. Further packets are dropped, which the protocol
@@ -110,7 +110,7 @@ public final class NettyTransport implements Transport {
         this.names = new NameLookup(listen.getAddress());
         this.faults = new Faults(counters, loop.ticker());
         StreamLimits limits = StreamLimits.ofHeap(maxHeap);
-        this.inbound = new PeerStreams(MAX_INBOUND_STREAMS, MAX_STREAMS_OF_ONE, limits.unfinished());
+        this.inbound = new PeerStreams(MAX_INBOUND_STREAMS, MAX_STREAMS_PER_ADDRESS, limits.unfinished());
         this.answers = new StreamBudget(limits.calls());
     }
 
@@ -120,7 +120,8 @@ public final class NettyTransport implements Transport {
         this.receiver = receiver;
         var packets = new NioDatagramChannel(ports.packets());
         packets.config()
-                .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(MAX_PACKET).maxMessagesPerRead(PACKETS_AT_ONCE))
+                .setRecvByteBufAllocator(
+                        new FixedRecvByteBufAllocator(MAX_PACKET).maxMessagesPerRead(MAX_PACKETS_PER_READ))
                 .setWriteBufferWaterMark(
                         new WriteBufferWaterMark(MAX_WAITING_PACKET_BYTES / 2, MAX_WAITING_PACKET_BYTES));
         packets.pipeline().addLast(new Packets(receiver));
@@ -171,11 +172,11 @@ public final class NettyTransport implements Transport {
         calls.add(call);
         channel.closeFuture().addListener(closed -> calls.remove(call));
         channel.pipeline().addLast(call);
-        boolean isOneTooMany = calls.size() > MAX_OUTBOUND_CALLS;
+        boolean isOverLimit = calls.size() > MAX_OUTBOUND_CALLS;
         loop.register(channel).addListener(registered -> {
             // deferred, so that the callback never runs before call() has returned
             loop.execute(() -> {
-                if (isOneTooMany) {
+                if (isOverLimit) {
                     call.fail("too many concurrent calls: " + MAX_OUTBOUND_CALLS + " are already in progress");
                 } else {
                     call.start(names, timeoutNanos);
@@ -203,7 +204,7 @@ public final class NettyTransport implements Transport {
 
     /** Returns the memory currently reserved by streams, in bytes. Must be called on the event loop. */
     long bytesHeld() {
-        return inbound.bytes() + answers.taken();
+        return inbound.bytes() + answers.reserved();
     }
 
     /** Returns the number of open inbound and outbound streams. Must be called on the event loop. */
@@ -272,7 +273,8 @@ public final class NettyTransport implements Transport {
             });
             stream.config()
                     .setTcpNoDelay(true)
-                    .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_AT_ONCE));
+                    .setRecvByteBufAllocator(
+                            new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(MAX_READS_PER_ITERATION));
             stream.pipeline().addLast(handler);
             loop.register(stream);
         }

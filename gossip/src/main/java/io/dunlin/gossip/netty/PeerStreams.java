@@ -27,9 +27,9 @@ final class PeerStreams {
 
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(GRACE_SECONDS);
 
-    private final int mostStreams;
-    private final int mostOfOne;
-    private final long mostBytes;
+    private final int maxStreams;
+    private final int maxPerAddress;
+    private final long maxBytes;
     private final List<Stream> streams = new ArrayList<>(); // oldest first
     private long bytes;
 
@@ -46,31 +46,31 @@ final class PeerStreams {
         long needed();
 
         /** Closes the stream to free a slot or memory. The stream must release its memory immediately. */
-        void giveWay(boolean forMemory);
+        void evict(boolean forMemory);
     }
 
     /**
      * Creates a registry with the given limits.
      *
-     * @param mostStreams the maximum number of concurrent streams
-     * @param mostOfOne the maximum number of concurrent streams per IP address
-     * @param mostBytes the maximum total size of incomplete messages, in bytes
+     * @param maxStreams the maximum number of concurrent streams
+     * @param maxPerAddress the maximum number of concurrent streams per IP address
+     * @param maxBytes the maximum total size of incomplete messages, in bytes
      */
-    PeerStreams(int mostStreams, int mostOfOne, long mostBytes) {
-        this.mostStreams = mostStreams;
-        this.mostOfOne = mostOfOne;
-        this.mostBytes = mostBytes;
+    PeerStreams(int maxStreams, int maxPerAddress, long maxBytes) {
+        this.maxStreams = maxStreams;
+        this.maxPerAddress = maxPerAddress;
+        this.maxBytes = maxBytes;
     }
 
     /** Admits a new stream, evicting another if necessary. Returns false if the stream must be rejected. */
     boolean add(Stream stream, long now) {
-        long ofOne = streams.stream()
+        long fromSameAddress = streams.stream()
                 .filter(other -> other.peer().equals(stream.peer()))
                 .count();
-        if (ofOne >= mostOfOne && !displace(oldest(stream.peer(), now), false)) {
+        if (fromSameAddress >= maxPerAddress && !displace(oldest(stream.peer(), now), false)) {
             return false;
         }
-        if (streams.size() >= mostStreams && !displace(lessDeserving(stream, 1, false, now), false)) {
+        if (streams.size() >= maxStreams && !displace(findVictim(stream, 1, false, now), false)) {
             return false;
         }
         streams.add(stream);
@@ -83,7 +83,7 @@ final class PeerStreams {
     }
 
     boolean canEverHold(long bytes) {
-        return bytes <= mostBytes;
+        return bytes <= maxBytes;
     }
 
     /**
@@ -91,9 +91,9 @@ final class PeerStreams {
      * nothing, if that is not possible.
      */
     boolean take(Stream stream, long more, long now) {
-        while (more > mostBytes - bytes) {
+        while (more > maxBytes - bytes) {
             long needed = Math.max(stream.held() + more, stream.needed());
-            if (!canEverHold(needed) || !displace(lessDeserving(stream, needed, true, now), true)) {
+            if (!canEverHold(needed) || !displace(findVictim(stream, needed, true, now), true)) {
                 return false;
             }
         }
@@ -101,7 +101,7 @@ final class PeerStreams {
         return true;
     }
 
-    void giveBack(long bytes) {
+    void release(long bytes) {
         this.bytes -= bytes;
     }
 
@@ -118,7 +118,7 @@ final class PeerStreams {
             return false;
         }
         streams.remove(stream);
-        stream.giveWay(forMemory);
+        stream.evict(forMemory);
         return true;
     }
 
@@ -140,23 +140,23 @@ final class PeerStreams {
      * @param forMemory true if usage is measured in bytes, false if in slots
      */
     @SuppressWarnings("ReferenceEquality") // streams are compared by identity
-    private @Nullable Stream lessDeserving(Stream asking, long own, boolean forMemory, long now) {
+    private @Nullable Stream findVictim(Stream requester, long own, boolean forMemory, long now) {
         Map<InetAddress, Long> totals = new HashMap<>();
         for (Stream stream : streams) {
-            if (stream != asking) {
+            if (stream != requester) {
                 totals.merge(stream.peer(), forMemory ? stream.needed() : 1, Long::sum);
             }
         }
-        long ofAsking = totals.merge(asking.peer(), own, Long::sum);
+        long requesterTotal = totals.merge(requester.peer(), own, Long::sum);
         Stream chosen = null;
-        long most = 0;
+        long highest = 0;
         for (Stream stream : streams) {
             long total = totals.getOrDefault(stream.peer(), 0L);
-            boolean mayGo = total > 2 * ofAsking || (total >= ofAsking && isOverdue(stream, now));
-            boolean helps = stream != asking && (!forMemory || stream.held() > 0);
-            if (mayGo && helps && total > most) {
+            boolean isEvictable = total > 2 * requesterTotal || (total >= requesterTotal && isOverdue(stream, now));
+            boolean helps = stream != requester && (!forMemory || stream.held() > 0);
+            if (isEvictable && helps && total > highest) {
                 chosen = stream;
-                most = total;
+                highest = total;
             }
         }
         return chosen;

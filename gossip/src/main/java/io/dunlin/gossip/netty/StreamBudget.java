@@ -3,7 +3,7 @@ package io.dunlin.gossip.netty;
 /** A memory budget shared by several streams, on a first-come, first-served basis. Confined to the event loop. */
 final class StreamBudget implements StreamMemory {
     private final long limit;
-    private long taken;
+    private long reserved;
 
     StreamBudget(long limit) {
         this.limit = limit;
@@ -15,20 +15,20 @@ final class StreamBudget implements StreamMemory {
     }
 
     @Override
-    public boolean take(long bytes) {
-        if (bytes > limit - taken) {
+    public boolean reserve(long bytes) {
+        if (bytes > limit - reserved) {
             return false;
         }
-        taken += bytes;
+        reserved += bytes;
         return true;
     }
 
     @Override
-    public void giveBack(long bytes) {
-        taken -= bytes;
+    public void release(long bytes) {
+        reserved -= bytes;
     }
 
-    long taken() {
-        return taken;
+    long reserved() {
+        return reserved;
     }
 }

@@ -9,13 +9,14 @@ package io.dunlin.gossip.netty;
  * @param calls the limit for responses, both those sent to peers and those received for this member's calls, in bytes
  */
 record StreamLimits(long unfinished, long calls) {
-    private static final int UNFINISHED_SHARE = 20;
-    private static final int CALLS_SHARE = 8;
+    private static final int UNFINISHED_DIVISOR = 20;
+    private static final int CALLS_DIVISOR = 8;
 
     /** The cap on each limit, in bytes. This covers any realistic concurrent traffic, however large the heap is. */
-    private static final long MOST = 96L << 20;
+    private static final long MAX_BYTES = 96L << 20;
 
     static StreamLimits ofHeap(long maxHeap) {
-        return new StreamLimits(Math.min(MOST, maxHeap / UNFINISHED_SHARE), Math.min(MOST, maxHeap / CALLS_SHARE));
+        return new StreamLimits(
+                Math.min(MAX_BYTES, maxHeap / UNFINISHED_DIVISOR), Math.min(MAX_BYTES, maxHeap / CALLS_DIVISOR));
     }
 }

@@ -6,7 +6,7 @@ interface StreamMemory {
     boolean canEverHold(long bytes);
 
     /** Reserves {@code bytes}. Returns false, and reserves nothing, if they are not available. */
-    boolean take(long bytes);
+    boolean reserve(long bytes);
 
-    void giveBack(long bytes);
+    void release(long bytes);
 }

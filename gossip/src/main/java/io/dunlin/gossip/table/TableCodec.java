@@ -49,10 +49,10 @@ public final class TableCodec {
     private static final int REMOVED = 0;
     private static final int VALUE = 1;
 
-    private static final int LEAST_DIGEST = 1 + 1 + 1 + 1 + 8;
-    private static final int LEAST_WANT = 1 + 1 + 3;
-    private static final int LEAST_RANGE = 1 + 1 + 5 + 1;
-    private static final int LEAST_ENTRY = 1 + 1 + 1 + 1 + 1;
+    private static final int MIN_DIGEST_SIZE = 1 + 1 + 1 + 1 + 8;
+    private static final int MIN_WANT_SIZE = 1 + 1 + 3;
+    private static final int MIN_RANGE_SIZE = 1 + 1 + 5 + 1;
+    private static final int MIN_ENTRY_SIZE = 1 + 1 + 1 + 1 + 1;
 
     private TableCodec() {}
 
@@ -256,7 +256,7 @@ public final class TableCodec {
     }
 
     private static List<OwnerDigest> digests(WireReader in) throws ProtocolException {
-        int count = in.count(LEAST_DIGEST);
+        int count = in.count(MIN_DIGEST_SIZE);
         var digests = new ArrayList<OwnerDigest>(count);
         for (int i = 0; i < count; i++) {
             digests.add(new OwnerDigest(name(in), in.varint(), in.varint(), in.u64()));
@@ -265,7 +265,7 @@ public final class TableCodec {
     }
 
     private static List<Want> wants(WireReader in) throws ProtocolException {
-        int count = in.count(LEAST_WANT);
+        int count = in.count(MIN_WANT_SIZE);
         var wants = new ArrayList<Want>(count);
         for (int i = 0; i < count; i++) {
             String owner = name(in);
@@ -277,7 +277,7 @@ public final class TableCodec {
     }
 
     private static List<RowRange> ranges(WireReader in) throws ProtocolException {
-        int count = in.count(LEAST_RANGE);
+        int count = in.count(MIN_RANGE_SIZE);
         var ranges = new ArrayList<RowRange>(count);
         for (int i = 0; i < count; i++) {
             ranges.add(range(in));
@@ -295,7 +295,7 @@ public final class TableCodec {
         if (horizon > asOf) {
             throw new ProtocolException("tombstone horizon " + horizon + " is beyond the sender's version " + asOf);
         }
-        int count = in.count(LEAST_ENTRY);
+        int count = in.count(MIN_ENTRY_SIZE);
         var entries = new ArrayList<Entry>(count);
         long last = from;
         for (int i = 0; i < count; i++) {

@@ -13,20 +13,20 @@ import java.util.Arrays;
 final class WireReader {
     private final byte[] data;
     private final CharsetDecoder utf8 = UTF_8.newDecoder(); // rejects malformed UTF-8
-    private int at;
+    private int position;
 
-    WireReader(byte[] data, int at) {
+    WireReader(byte[] data, int position) {
         this.data = data;
-        this.at = at;
+        this.position = position;
     }
 
     int remaining() {
-        return data.length - at;
+        return data.length - position;
     }
 
     int u8() throws ProtocolException {
-        need(1);
-        return data[at++] & 0xff;
+        require(1);
+        return data[position++] & 0xff;
     }
 
     /** Reads a variable-length integer in the range 0 to 2^63 − 1. */
@@ -43,10 +43,10 @@ final class WireReader {
     }
 
     long u64() throws ProtocolException {
-        need(8);
+        require(8);
         long value = 0;
         for (int i = 0; i < 8; i++) {
-            value = value << 8 | data[at++] & 0xff;
+            value = value << 8 | data[position++] & 0xff;
         }
         return value;
     }
@@ -55,44 +55,44 @@ final class WireReader {
      * Reads an element count, and checks that this many elements of at least {@code leastSize} bytes fit in the
      * remaining input.
      */
-    int count(int leastSize) throws ProtocolException {
+    int count(int minSize) throws ProtocolException {
         long count = varint();
-        if (count > remaining() / leastSize) {
+        if (count > remaining() / minSize) {
             throw new ProtocolException(count + " elements cannot fit in " + remaining() + " bytes");
         }
         return (int) count;
     }
 
-    String string(int least, int most) throws ProtocolException {
-        int length = length(most);
-        if (length < least) {
-            throw new ProtocolException("string of " + length + " bytes is too short: the minimum is " + least);
+    String string(int minLength, int maxLength) throws ProtocolException {
+        int length = length(maxLength);
+        if (length < minLength) {
+            throw new ProtocolException("string of " + length + " bytes is too short: the minimum is " + minLength);
         }
         try {
-            String text = utf8.decode(ByteBuffer.wrap(data, at, length)).toString();
-            at += length;
+            String text = utf8.decode(ByteBuffer.wrap(data, position, length)).toString();
+            position += length;
             return text;
         } catch (CharacterCodingException e) {
             throw new ProtocolException("string is not valid UTF-8");
         }
     }
 
-    Bytes bytes(int most) throws ProtocolException {
-        int length = length(most);
-        at += length;
-        return Bytes.wrap(Arrays.copyOfRange(data, at - length, at));
+    Bytes bytes(int maxLength) throws ProtocolException {
+        int length = length(maxLength);
+        position += length;
+        return Bytes.wrap(Arrays.copyOfRange(data, position - length, position));
     }
 
-    private int length(int most) throws ProtocolException {
+    private int length(int maxLength) throws ProtocolException {
         long length = varint();
-        if (length > most) {
-            throw new ProtocolException("field of " + length + " bytes is too long: the maximum is " + most);
+        if (length > maxLength) {
+            throw new ProtocolException("field of " + length + " bytes is too long: the maximum is " + maxLength);
         }
-        need((int) length);
+        require((int) length);
         return (int) length;
     }
 
-    private void need(int bytes) throws ProtocolException {
+    private void require(int bytes) throws ProtocolException {
         if (remaining() < bytes) {
             throw new ProtocolException("message is truncated in the middle of a field");
         }

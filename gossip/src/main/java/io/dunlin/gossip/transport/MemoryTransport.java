@@ -41,11 +41,11 @@ final class MemoryTransport implements Transport {
     public void send(InetSocketAddress to, byte[] packet) {
         MemoryTransport peer = network.find(this, to);
         if (peer != null) {
-            peer.clock.execute(() -> peer.hear(address, packet));
+            peer.clock.execute(() -> peer.deliver(address, packet));
         }
     }
 
-    private void hear(InetSocketAddress from, byte[] packet) {
+    private void deliver(InetSocketAddress from, byte[] packet) {
         if (receiver != null) {
             receiver.packet(from, packet);
         }
@@ -56,13 +56,13 @@ final class MemoryTransport implements Transport {
             InetSocketAddress to, byte[] request, boolean wantsReply, long timeoutNanos, Consumer<CallResult> done) {
         var call = new Call(done);
         calls.add(call);
-        call.timer =
-                clock.schedule(timeoutNanos, () -> call.end(new CallResult.Failed("timed out waiting for a response")));
+        call.timer = clock.schedule(
+                timeoutNanos, () -> call.complete(new CallResult.Failed("timed out waiting for a response")));
         MemoryTransport peer = network.find(this, to);
         if (peer != null) {
             peer.clock.execute(() -> {
                 byte[] reply = peer.answer(address, request);
-                clock.execute(() -> call.end(result(reply, wantsReply)));
+                clock.execute(() -> call.complete(result(reply, wantsReply)));
             });
         }
     }
@@ -89,7 +89,7 @@ final class MemoryTransport implements Transport {
             this.done = done;
         }
 
-        void end(CallResult result) {
+        void complete(CallResult result) {
             if (calls.remove(this)) {
                 if (timer != null) {
                     timer.cancel();
@@ -103,6 +103,6 @@ final class MemoryTransport implements Transport {
     public void close() {
         network.remove(this);
         receiver = null;
-        List.copyOf(calls).forEach(call -> call.end(new CallResult.Failed("closed")));
+        List.copyOf(calls).forEach(call -> call.complete(new CallResult.Failed("closed")));
     }
 }

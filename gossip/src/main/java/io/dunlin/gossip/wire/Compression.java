@@ -29,13 +29,13 @@ final class Compression {
         return envelope;
     }
 
-    private byte @Nullable [] compressed(byte[] body, byte[] room) {
+    private byte @Nullable [] compressed(byte[] body, byte[] buffer) {
         LzwEncoder lzw = encoder;
         if (lzw == null) {
             lzw = new LzwEncoder();
             encoder = lzw;
         }
-        int length = lzw.encode(body, room);
+        int length = lzw.encode(body, buffer);
         if (length < 0) {
             return null;
         }
@@ -45,16 +45,16 @@ final class Compression {
                 .field(Field.ALGO)
                 .unsigned(LZW)
                 .field(Field.BUF)
-                .raw(room, length);
-        return out.length() < room.length ? out.toBytes() : null;
+                .raw(buffer, length);
+        return out.length() < buffer.length ? out.toBytes() : null;
     }
 
     /**
      * Decompresses the envelope in {@code bytes} whose type byte is at {@code from}.
      *
-     * @param allowance the budget that is charged for the output, even if decompression fails
+     * @param budget the budget that is charged for the output, even if decompression fails
      */
-    byte[] decompressed(byte[] bytes, int from, int to, Allowance allowance) throws ProtocolException {
+    byte[] decompressed(byte[] bytes, int from, int to, DecompressionBudget budget) throws ProtocolException {
         var in = new MsgPackReader(bytes, from + 1, to);
         long algorithm = LZW;
         int start = from;
@@ -65,7 +65,7 @@ final class Compression {
                 case BUF -> {
                     length = in.rawLength();
                     start = in.position();
-                    in.pass(length);
+                    in.skipBytes(length);
                 }
                 case null, default -> in.skip();
             }
@@ -79,6 +79,6 @@ final class Compression {
             lzw = new LzwDecoder();
             decoder = lzw;
         }
-        return lzw.decode(bytes, start, start + length, allowance);
+        return lzw.decode(bytes, start, start + length, budget);
     }
 }

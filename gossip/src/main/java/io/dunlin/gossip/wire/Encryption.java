@@ -127,11 +127,11 @@ final class Encryption {
         if (from == to) {
             throw new ProtocolException(Refused.TRUNCATED, "empty message");
         }
-        int sealedBy = bytes[from];
-        if (sealedBy != PADDED && sealedBy != PLAIN) {
+        int encryptionVersion = bytes[from];
+        if (encryptionVersion != PADDED && encryptionVersion != PLAIN) {
             throw new ProtocolException(Refused.NOT_ENCRYPTED, "message is not encrypted, but encryption is required");
         }
-        if (to - from < OVERHEAD[sealedBy]) {
+        if (to - from < OVERHEAD[encryptionVersion]) {
             throw new ProtocolException(Refused.TRUNCATED, "encrypted message is too short");
         }
         var parameters = new GCMParameterSpec(8 * TAG_LENGTH, bytes, from + NONCE_OFFSET, nonce.length);
@@ -142,7 +142,7 @@ final class Encryption {
                     opening.updateAAD(piece);
                 }
                 byte[] text = opening.doFinal(bytes, from + TEXT_OFFSET, to - from - TEXT_OFFSET);
-                return new Opened(Bytes.wrap(sealedBy == PADDED ? withoutPadding(text) : text), key);
+                return new Opened(Bytes.wrap(encryptionVersion == PADDED ? withoutPadding(text) : text), key);
             } catch (AEADBadTagException | InvalidKeyException e) {
                 // wrong key, or the key was just removed: try the next one
             } catch (GeneralSecurityException e) {

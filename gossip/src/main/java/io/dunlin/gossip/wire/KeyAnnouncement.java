@@ -43,7 +43,7 @@ public final class KeyAnnouncement {
     }
 
     /** Returns whether {@code meta} ends with an announcement that contains the given key ID. */
-    static boolean names(Bytes meta, long id) {
+    static boolean contains(Bytes meta, long id) {
         int count = count(meta);
         var bytes = ByteBuffer.wrap(meta.array());
         for (int i = 0; i < count; i++) {

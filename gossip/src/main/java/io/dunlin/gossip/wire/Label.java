@@ -46,7 +46,7 @@ final class Label {
      * Checks that {@code bytes} starts with this label, or with no label if this one is empty. Returns the offset after
      * the header.
      */
-    int pass(byte[] bytes) throws ProtocolException {
+    int skipHeader(byte[] bytes) throws ProtocolException {
         boolean isHere =
                 bytes.length >= header.length && Arrays.equals(bytes, 0, header.length, header, 0, header.length);
         boolean isAnother = header.length == 0 && bytes.length > 0 && (bytes[0] & 0xff) == MessageType.LABEL;

@@ -22,10 +22,10 @@ final class LzwDecoder {
      * Decompresses {@code in} from {@code from} to the end code, which must occur before {@code to}. Trailing bytes are
      * ignored, as in Go.
      *
-     * @param allowance the budget that is charged for the output, even if decompression fails
+     * @param budget the budget that is charged for the output, even if decompression fails
      */
-    byte[] decode(byte[] in, int from, int to, Allowance allowance) throws ProtocolException {
-        int max = allowance.left();
+    byte[] decode(byte[] in, int from, int to, DecompressionBudget budget) throws ProtocolException {
+        int max = budget.remaining();
         var out = new byte[(int) Math.min(max, 64 + 4L * (to - from))];
         int length = 0;
         int position = from;
@@ -62,7 +62,7 @@ final class LzwDecoder {
                 lengths[last] = lastLength + 1;
             }
             int size = code < CLEAR ? 1 : lengths[code];
-            allowance.take(size);
+            budget.take(size);
             if (size > out.length - length) {
                 out = Arrays.copyOf(out, (int) Math.min(max, Math.max(length + size, 2L * out.length)));
             }

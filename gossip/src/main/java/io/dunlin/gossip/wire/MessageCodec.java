@@ -170,7 +170,7 @@ public final class MessageCodec {
         if (ip == null) {
             throw new IllegalArgumentException("cannot encode the unresolved address " + address);
         }
-        return address instanceof LongAddress it ? it.bytes() : ip.getAddress();
+        return address instanceof Ipv4MappedAddress it ? it.bytes() : ip.getAddress();
     }
 
     static MsgPackWriter bytes(MsgPackWriter out, Bytes bytes, int max) {
@@ -355,7 +355,7 @@ public final class MessageCodec {
     }
 
     static InetSocketAddress required(byte[] address, int port) throws ProtocolException {
-        InetSocketAddress required = LongAddress.of(address, port);
+        InetSocketAddress required = Ipv4MappedAddress.of(address, port);
         if (required == null) {
             throw new ProtocolException(Refused.MALFORMED, "missing required address");
         }

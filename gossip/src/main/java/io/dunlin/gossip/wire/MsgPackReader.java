@@ -163,7 +163,7 @@ final class MsgPackReader {
     }
 
     /** Skips {@code length} bytes, whose presence {@link #rawLength} has verified. */
-    void pass(int length) {
+    void skipBytes(int length) {
         position += length;
     }
 
@@ -179,7 +179,7 @@ final class MsgPackReader {
     void skip() throws ProtocolException {
         var skipper = new MsgPackSkipper();
         skipper.begin(position, 1, end);
-        if (!skipper.pass(bytes, end)) {
+        if (!skipper.skip(bytes, end)) {
             throw truncated();
         }
         position = skipper.position();

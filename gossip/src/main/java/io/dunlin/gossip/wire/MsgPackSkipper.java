@@ -31,7 +31,7 @@ final class MsgPackSkipper {
      * @param end the offset up to which {@code bytes} is valid
      * @return true if all values were skipped, or false if more bytes are needed
      */
-    boolean pass(byte[] bytes, int end) throws ProtocolException {
+    boolean skip(byte[] bytes, int end) throws ProtocolException {
         while (values > 0) {
             if (position >= end) {
                 return false;

@@ -25,7 +25,7 @@ final class MsgPackWriter {
 
     /** Writes a single unencoded byte, such as a message type. */
     MsgPackWriter type(int type) {
-        room(1);
+        ensureCapacity(1);
         bytes[length++] = (byte) type;
         return this;
     }
@@ -36,7 +36,7 @@ final class MsgPackWriter {
     }
 
     MsgPackWriter append(byte[] data, int count) {
-        room(count);
+        ensureCapacity(count);
         System.arraycopy(data, 0, bytes, length, count);
         length += count;
         return this;
@@ -94,7 +94,7 @@ final class MsgPackWriter {
     }
 
     private MsgPackWriter number(int lead, long value, int size) {
-        room(1 + size);
+        ensureCapacity(1 + size);
         bytes[length++] = (byte) lead;
         for (int shift = 8 * size - 8; shift >= 0; shift -= 8) {
             bytes[length++] = (byte) (value >>> shift);
@@ -102,7 +102,7 @@ final class MsgPackWriter {
         return this;
     }
 
-    private void room(int count) {
+    private void ensureCapacity(int count) {
         if (count > bytes.length - length) {
             bytes = Arrays.copyOf(bytes, Math.max(length + count, 2 * bytes.length));
         }

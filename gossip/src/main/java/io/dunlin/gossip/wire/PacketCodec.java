@@ -173,7 +173,7 @@ public final class PacketCodec {
             return Refused.TOO_LONG;
         }
         try {
-            int from = label.pass(packet);
+            int from = label.skipHeader(packet);
             byte[] bytes = packet;
             KeyRing.Key by = null;
             if (encryption != null) {
@@ -183,14 +183,14 @@ public final class PacketCodec {
                 from = 0;
             }
             var unpacking = new Unpacking(out, by);
-            unpacking.unpack(bytes, passCrc(bytes, from), bytes.length, 0);
-            return unpacking.first;
+            unpacking.unpack(bytes, verifyCrc(bytes, from), bytes.length, 0);
+            return unpacking.firstError;
         } catch (ProtocolException e) {
             return e.reason();
         }
     }
 
-    private static int passCrc(byte[] bytes, int from) throws ProtocolException {
+    private static int verifyCrc(byte[] bytes, int from) throws ProtocolException {
         if (from == bytes.length || bytes[from] != MessageType.CRC) {
             return from;
         }
@@ -216,9 +216,9 @@ public final class PacketCodec {
     private final class Unpacking {
         private final Sink out;
         private final KeyRing.@Nullable Key by;
-        private final Allowance decompressed = new Allowance(MAX_PACKET);
+        private final DecompressionBudget decompressed = new DecompressionBudget(MAX_PACKET);
         private int parts;
-        private @Nullable Refused first;
+        private @Nullable Refused firstError;
 
         Unpacking(Sink out, KeyRing.@Nullable Key by) {
             this.out = out;
@@ -263,7 +263,7 @@ public final class PacketCodec {
                 try {
                     unpack(bytes, at, at + length, depth + 1);
                 } catch (ProtocolException e) {
-                    first = first == null ? e.reason() : first;
+                    firstError = firstError == null ? e.reason() : firstError;
                 }
                 at += length;
             }

@@ -23,9 +23,9 @@ final class PushPullCodec {
      * The encoded size of a node that has only an address. It bounds the initial capacity of the node list by the bytes
      * actually received.
      */
-    private static final int SHORTEST_NODE = 11;
+    private static final int MIN_NODE_SIZE = 11;
 
-    private static final int EXPECTED_NODE = 128;
+    private static final int TYPICAL_NODE_SIZE = 128;
     private static final List<State> STATES = List.of(State.values());
 
     private PushPullCodec() {}
@@ -38,7 +38,7 @@ final class PushPullCodec {
                     nodes + " nodes and " + userState + " bytes of user state are too much: the limits are "
                             + StreamCodec.MAX_NODES + " and " + StreamCodec.MAX_USER_STATE);
         }
-        MsgPackWriter out = new MsgPackWriter(64 + EXPECTED_NODE * nodes + userState)
+        MsgPackWriter out = new MsgPackWriter(64 + TYPICAL_NODE_SIZE * nodes + userState)
                 .type(MessageType.PUSH_PULL)
                 .map(3)
                 .field(Field.JOIN)
@@ -77,15 +77,15 @@ final class PushPullCodec {
     /**
      * Decodes a push/pull message.
      *
-     * @param mostNodes the maximum number of nodes for which there is memory
+     * @param maxNodes the maximum number of nodes for which there is memory
      */
-    static PushPull decode(MsgPackReader in, int mostNodes) throws ProtocolException {
+    static PushPull decode(MsgPackReader in, int maxNodes) throws ProtocolException {
         Header header = header(in);
-        if (header.nodes > mostNodes) {
+        if (header.nodes > maxNodes) {
             throw new ProtocolException(
-                    Refused.TOO_LONG, header.nodes + " nodes exceed the memory-based limit of " + mostNodes);
+                    Refused.TOO_LONG, header.nodes + " nodes exceed the memory-based limit of " + maxNodes);
         }
-        var nodes = new ArrayList<NodeState>(Math.min(header.nodes, in.remaining() / SHORTEST_NODE));
+        var nodes = new ArrayList<NodeState>(Math.min(header.nodes, in.remaining() / MIN_NODE_SIZE));
         for (int i = 0; i < header.nodes; i++) {
             nodes.add(node(in));
         }

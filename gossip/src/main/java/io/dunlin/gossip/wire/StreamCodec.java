@@ -44,13 +44,13 @@ public final class StreamCodec {
     static final int ENCRYPTED_HEADER = 5;
 
     /** The divisor of the heap size that limits the size of a decompressed message. */
-    private static final int CLEAR_SHARE = 16;
+    private static final int DECOMPRESSED_DIVISOR = 16;
 
     /**
      * The heap required per node of a push/pull message, in bytes. A node encoded in eleven bytes can take a few
      * hundred in memory; this limits all nodes to a tenth of the heap.
      */
-    private static final int HEAP_FOR_NODE = 4096;
+    private static final int HEAP_PER_NODE = 4096;
 
     private final Label label;
     private final @Nullable Encryption encryption;
@@ -96,12 +96,12 @@ public final class StreamCodec {
         return new StreamCodec(label, encryption, compress, nonces, maxHeap);
     }
 
-    private int mostClear() {
-        return (int) Math.min(MAX_CLEAR, maxHeap / CLEAR_SHARE);
+    private int maxDecompressed() {
+        return (int) Math.min(MAX_CLEAR, maxHeap / DECOMPRESSED_DIVISOR);
     }
 
-    private int mostNodes() {
-        return (int) Math.min(MAX_NODES, maxHeap / HEAP_FOR_NODE);
+    private int maxNodes() {
+        return (int) Math.min(MAX_NODES, maxHeap / HEAP_PER_NODE);
     }
 
     /** Creates a framer that finds the end of a request or response in a stream. */
@@ -202,7 +202,7 @@ public final class StreamCodec {
      * Decodes the request that opened a stream. {@code message} must have the length that a {@link StreamFramer} found.
      */
     public Request decode(byte[] message) throws ProtocolException {
-        return decode(message, label.pass(message));
+        return decode(message, label.skipHeader(message));
     }
 
     /** Decodes a peer's response on a stream that this member opened. */
@@ -225,13 +225,13 @@ public final class StreamCodec {
             throw new ProtocolException(Refused.NOT_ENCRYPTED, "message is not encrypted, but encryption is required");
         }
         if (type == MessageType.COMPRESSED) {
-            bytes = compression.decompressed(bytes, at, bytes.length, new Allowance(mostClear()));
+            bytes = compression.decompressed(bytes, at, bytes.length, new DecompressionBudget(maxDecompressed()));
             at = 0;
             type = typeAt(bytes, at);
         }
         Message content = switch (type) {
             case MessageType.PUSH_PULL ->
-                PushPullCodec.decode(new MsgPackReader(bytes, at + 1, bytes.length), mostNodes());
+                PushPullCodec.decode(new MsgPackReader(bytes, at + 1, bytes.length), maxNodes());
             case MessageType.USER -> user(new MsgPackReader(bytes, at + 1, bytes.length));
             case MessageType.REFUSAL -> refusal(new MsgPackReader(bytes, at + 1, bytes.length));
             case MessageType.PING, MessageType.ACK -> MessageCodec.decode(bytes, at, bytes.length);

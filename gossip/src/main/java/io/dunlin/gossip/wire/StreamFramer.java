@@ -126,7 +126,7 @@ public final class StreamFramer {
     }
 
     private boolean fields(byte[] bytes, int length) throws ProtocolException {
-        if (!values.pass(bytes, length)) {
+        if (!values.skip(bytes, length)) {
             return false;
         }
         var in = new MsgPackReader(bytes, position, values.position());
@@ -144,7 +144,7 @@ public final class StreamFramer {
     }
 
     private boolean nodes(byte[] bytes, int length) throws ProtocolException {
-        if (!values.pass(bytes, length)) {
+        if (!values.skip(bytes, length)) {
             return false;
         }
         position = values.position() + userState;

@@ -25,7 +25,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
 
     private final KeyRing ring;
     /** The rotating keys, newest first. The list is replaced as a whole under this object's lock. */
-    private volatile List<KeyRing.Key> turning = List.of();
+    private volatile List<KeyRing.Key> rotating = List.of();
 
     /**
      * Creates an instance without rotating keys.
@@ -47,13 +47,13 @@ public final class TurningKeys implements Keys, AutoCloseable {
             throw new IllegalArgumentException(
                     newestFirst.size() + " rotating keys are too many: the maximum is " + MAX_KEYS);
         }
-        List<KeyRing.Key> before = turning;
+        List<KeyRing.Key> before = rotating;
         var next = new ArrayList<KeyRing.Key>();
         for (byte[] bytes : newestFirst) {
             KeyRing.Key kept = find(before, bytes);
             next.add(kept == null ? new KeyRing.Key(bytes) : kept);
         }
-        turning = List.copyOf(next);
+        rotating = List.copyOf(next);
         before.stream().filter(key -> !next.contains(key)).forEach(KeyRing.Key::wipe);
     }
 
@@ -75,15 +75,15 @@ public final class TurningKeys implements Keys, AutoCloseable {
     /** Returns the rotating keys, newest first, followed by the ring's keys. */
     @Override
     public List<KeyRing.Key> keys() {
-        var all = new ArrayList<>(turning);
+        var all = new ArrayList<>(rotating);
         all.addAll(ring.keys());
         return all;
     }
 
     /** Returns the key for encrypting messages to a member with the metadata {@code meta}. */
     public KeyRing.Key keyFor(Bytes meta) {
-        for (KeyRing.Key key : turning) {
-            if (KeyAnnouncement.names(meta, key.id())) {
+        for (KeyRing.Key key : rotating) {
+            if (KeyAnnouncement.contains(meta, key.id())) {
                 return key;
             }
         }
@@ -93,14 +93,14 @@ public final class TurningKeys implements Keys, AutoCloseable {
     /** Returns {@code meta} with an announcement of the rotating keys appended. */
     public Bytes announce(Bytes meta) {
         return KeyAnnouncement.append(
-                meta, turning.stream().mapToLong(KeyRing.Key::id).toArray());
+                meta, rotating.stream().mapToLong(KeyRing.Key::id).toArray());
     }
 
     /**
      * Returns the number of packets and stream messages encrypted with the newest rotating key, or 0 if there is none.
      */
     public long sealedByNewest() {
-        List<KeyRing.Key> now = turning;
+        List<KeyRing.Key> now = rotating;
         return now.isEmpty() ? 0 : now.getFirst().sealed();
     }
 
@@ -113,6 +113,6 @@ public final class TurningKeys implements Keys, AutoCloseable {
     /** Returns a string with the fingerprints of the keys. */
     @Override
     public String toString() {
-        return "TurningKeys" + turning + " and " + ring;
+        return "TurningKeys" + rotating + " and " + ring;
     }
 }

@@ -32,13 +32,13 @@ class PrintableLogTest {
     }
 
     @Test
-    void foreignNamesReachItPrintable() {
+    void untrustedValuesAreSanitized() {
         log.warn("node {}: refused of node {}: {}", "host1", "evil\nERROR\u001b[2J", 7);
         assertThat(lines).containsExactly("node host1: refused of node evil ERROR [2J: 7");
     }
 
     @Test
-    void soDoesAFailureWithItsStackAndCause() {
+    void exceptionsAreSanitizedWithTheirStackAndCause() {
         var failure = new IllegalStateException("outer", new IOException("name \"\u009b2J\""));
         log.error("node {}", "host1", failure);
         Throwable logged = failures.getFirst();
@@ -48,7 +48,7 @@ class PrintableLogTest {
     }
 
     @Test
-    void aFailureThatCanBePrintedIsLoggedItself() {
+    void printableExceptionIsLoggedUnchanged() {
         var failure = new IOException("gone");
         log.warn("node {}", "host1", failure);
         assertThat(failures).containsExactly(failure);

@@ -28,7 +28,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoSendsNothingOrTooSlowlyIsClosedAtTheDeadline() throws Exception {
+    void idleOrSlowSenderIsClosedAtTheDeadline() throws Exception {
         var a = stations.open(at("127.0.0.1", 0), SHORT);
         try (var silent = new Socket(a.address.getAddress(), a.address.getPort());
                 var slow = new Socket(a.address.getAddress(), a.address.getPort())) {
@@ -42,7 +42,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void whoDoesNotReadItsAnswerIsClosedAtTheDeadline() throws Exception {
+    void peerThatDoesNotReadIsClosedAtTheDeadline() throws Exception {
         var a = stations.open(at("127.0.0.1", 0), Duration.ofSeconds(2));
         try (var client = new Socket()) {
             client.setReceiveBufferSize(4096);
@@ -58,7 +58,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void hugeClaimsTakeNoMemory() throws Exception {
+    void hugeDeclaredLengthsReserveNoMemory() throws Exception {
         var a = stations.open("127.0.0.1");
         try (var claims = new Socket(a.address.getAddress(), a.address.getPort());
                 var overclaims = new Socket(a.address.getAddress(), a.address.getPort());
@@ -80,7 +80,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void unfinishedMessagesHoldATwentiethOfTheHeapAndKeepNobodyOut() throws Exception {
+    void incompleteMessagesAreLimitedToATwentiethOfTheHeap() throws Exception {
         long heap = 128 << 20;
         var a = stations.open(at("127.0.0.1", 0), Duration.ofSeconds(30), heap);
         var member = stations.open("127.0.0.2");
@@ -124,7 +124,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void aFloodOfOneAddressIsRefusedAndKeepsNobodyElseOut() throws Exception {
+    void floodFromOneAddressDoesNotLockOutOthers() throws Exception {
         var a = stations.open("127.0.0.1");
         var other = stations.open("127.0.0.2");
         var flood = new ArrayList<Socket>();
@@ -133,8 +133,9 @@ class HostilePeersTest {
                 flood.add(connect(a.address, "127.0.0.9"));
             }
             a.awaitCount(
-                    STREAMS_REFUSED_TOO_MANY, NettyTransport.MAX_INBOUND_STREAMS - NettyTransport.MAX_STREAMS_OF_ONE);
-            a.awaitStreams(NettyTransport.MAX_STREAMS_OF_ONE);
+                    STREAMS_REFUSED_TOO_MANY,
+                    NettyTransport.MAX_INBOUND_STREAMS - NettyTransport.MAX_STREAMS_PER_ADDRESS);
+            a.awaitStreams(NettyTransport.MAX_STREAMS_PER_ADDRESS);
             assertThat(other.call(a.address, "room", true)).isEqualTo(Station.reply("re: room"));
         } finally {
             for (Socket client : flood) {
@@ -149,7 +150,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void aFloodFromManyAddressesGivesWayToAMember() throws Exception {
+    void floodFromManyAddressesIsEvictedForAMember() throws Exception {
         var a = stations.open("127.0.0.1");
         var flood = new ArrayList<Socket>();
         try {

@@ -14,7 +14,7 @@ class MessageCollectorTest {
     private final StreamBudget budget = new StreamBudget(100_000);
 
     @Test
-    void givesMemoryBackThatWasNotToBeHad() {
+    void releasesItsReservationWhenAllocationFails() {
         var collector = new MessageCollector(ENDLESS, budget, length -> {
             throw new OutOfMemoryError("as asked for by a test");
         });
@@ -23,11 +23,11 @@ class MessageCollectorTest {
                 .isInstanceOf(OutOfMemoryError.class);
         collector.release();
 
-        assertThat(budget.taken()).isZero();
+        assertThat(budget.reserved()).isZero();
     }
 
     @Test
-    void givesMemoryBackOfAMessageThatFailsToBeRead() {
+    void releasesItsReservationWhenReadingFails() {
         var collector = new MessageCollector(
                 (bytes, length) -> {
                     throw new IllegalStateException("as asked for by a test");
@@ -38,7 +38,7 @@ class MessageCollectorTest {
                 .isInstanceOf(IllegalStateException.class);
         collector.release();
 
-        assertThat(budget.taken()).isZero();
+        assertThat(budget.reserved()).isZero();
     }
 
     @Test
@@ -48,12 +48,12 @@ class MessageCollectorTest {
         assertThat(collector.add(Unpooled.wrappedBuffer(new byte[6000]))).isEqualTo(Progress.INCOMPLETE);
         assertThat(collector.add(Unpooled.wrappedBuffer(new byte[4000]))).isEqualTo(Progress.WHOLE);
 
-        assertThat(budget.taken()).isEqualTo(10_000);
+        assertThat(budget.reserved()).isEqualTo(10_000);
         assertThat(collector.message()).hasSize(10_000);
     }
 
     @Test
-    void refusesALengthThatIsNeverToBeHad() {
+    void rejectsALengthThatCanNeverFit() {
         var collector = new MessageCollector((bytes, length) -> 100_001, budget);
 
         assertThat(collector.add(Unpooled.wrappedBuffer(new byte[5]))).isEqualTo(Progress.NO_MEMORY);

@@ -49,7 +49,7 @@ class NettyTransportTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
-    void bringsPacketsWithTheirSender(String address) throws Exception {
+    void deliversPacketsWithTheirSender(String address) throws Exception {
         assumeIpv6(address);
         var a = stations.open(address);
         var b = stations.open(address);
@@ -65,7 +65,7 @@ class NettyTransportTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
-    void bringsCallsAndTheirAnswers(String address) throws Exception {
+    void deliversCallsAndResponses(String address) throws Exception {
         assumeIpv6(address);
         var a = stations.open(address);
         var b = stations.open(address);
@@ -101,7 +101,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void theLargestDatagramComesWhole() throws Exception {
+    void largestDatagramArrivesIntact() throws Exception {
         var a = stations.open("127.0.0.1");
         var b = stations.open("127.0.0.1");
         String largest = "x".repeat(65_507);
@@ -153,7 +153,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void anAddressOfAnotherHostIsToldAsSuch() {
+    void nonLocalAddressIsReported() {
         assertThatThrownBy(() -> stations.open("203.0.113.1"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("203.0.113.1")
@@ -161,7 +161,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void aCallToNobodyFailsWithTheReason() throws Exception {
+    void callToAClosedPortFailsWithTheReason() throws Exception {
         var a = stations.open("127.0.0.1");
         var gone = stations.open("127.0.0.1");
         gone.close();
@@ -197,7 +197,7 @@ class NettyTransportTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "00", "00000005616263", "ffffffff", "000000"})
-    void anAnswerThatIsNoneFailsTheCall(String hex) throws Exception {
+    void malformedResponseFailsTheCall(String hex) throws Exception {
         var a = stations.open("127.0.0.1");
         try (var peer = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             var result = a.begin((InetSocketAddress) peer.getLocalSocketAddress(), "hello", true, LONG);
@@ -232,7 +232,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void closeEndsSocketsAndCallsOnceAndMayBeRepeated() throws Exception {
+    void closeIsIdempotentAndFailsEachCallOnce() throws Exception {
         var a = stations.open("127.0.0.1");
         var client = new Socket(a.address.getAddress(), a.address.getPort());
         a.awaitStreams(1);
@@ -271,7 +271,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void whatFollowsAMessageIsIgnored() throws Exception {
+    void trailingBytesAreIgnored() throws Exception {
         var a = stations.open("127.0.0.1");
         try (var client = new Socket(a.address.getAddress(), a.address.getPort())) {
             client.getOutputStream().write(Station.frame("first"));
@@ -283,7 +283,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void aClientThatShutsItsSideGetsItsAnswer() throws Exception {
+    void halfClosedClientGetsItsResponse() throws Exception {
         var a = stations.open("127.0.0.1");
         try (var client = new Socket(a.address.getAddress(), a.address.getPort())) {
             client.getOutputStream().write(Station.frame("half"));
@@ -293,7 +293,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void whatTheReceiverThrowsEndsThatStreamAlone() throws Exception {
+    void receiverExceptionClosesOnlyThatStream() throws Exception {
         var a = stations.open("127.0.0.1");
 
         a.send(a.address, "throw");
@@ -308,7 +308,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void everythingComesOnTheLoopsThread() throws Exception {
+    void allCallbacksRunOnTheEventLoop() throws Exception {
         var a = stations.open("127.0.0.1");
 
         a.send(a.address, "packet");

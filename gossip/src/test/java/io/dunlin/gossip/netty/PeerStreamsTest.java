@@ -13,15 +13,15 @@ class PeerStreamsTest {
     private static final long OVERDUE = TimeUnit.SECONDS.toNanos(PeerStreams.GRACE_SECONDS);
 
     private final PeerStreams streams = new PeerStreams(8, 3, 1000);
-    private final List<Visitor> closed = new ArrayList<>();
+    private final List<FakeStream> closed = new ArrayList<>();
 
-    private final class Visitor implements PeerStreams.Stream {
+    private final class FakeStream implements PeerStreams.Stream {
         private final InetAddress peer;
         private final long opened;
         private long held;
         private long needed;
 
-        Visitor(int host, long opened) {
+        FakeStream(int host, long opened) {
             this.peer = InetAddress.ofLiteral("192.0.2." + host);
             this.opened = opened;
         }
@@ -57,36 +57,36 @@ class PeerStreamsTest {
         }
 
         @Override
-        public void giveWay(boolean forMemory) {
-            streams.giveBack(held);
+        public void evict(boolean forMemory) {
+            streams.release(held);
             held = 0;
             closed.add(this);
         }
     }
 
-    private Visitor visitor(int host, long opened) {
-        var visitor = new Visitor(host, opened);
+    private FakeStream visitor(int host, long opened) {
+        var visitor = new FakeStream(host, opened);
         assertThat(visitor.comes()).isTrue();
         return visitor;
     }
 
     @Test
-    void anAddressGetsNoMoreThanItsPlacesUnlessItsOldestIsOverdue() {
-        Visitor first = visitor(1, 0);
+    void addressIsLimitedUnlessItsOldestStreamIsOverdue() {
+        FakeStream first = visitor(1, 0);
         visitor(1, 1);
         visitor(1, 2);
 
-        assertThat(new Visitor(1, OVERDUE - 1).comes()).isFalse();
+        assertThat(new FakeStream(1, OVERDUE - 1).comes()).isFalse();
         assertThat(closed).isEmpty();
-        assertThat(new Visitor(1, OVERDUE).comes()).isTrue();
+        assertThat(new FakeStream(1, OVERDUE).comes()).isTrue();
         assertThat(closed).containsExactly(first);
         assertThat(streams.size()).isEqualTo(3);
     }
 
     @Test
-    void theAddressWithMostStreamsGivesWayToANewcomer() {
+    void addressWithMostStreamsIsEvictedForANewOne() {
         visitor(3, 0);
-        Visitor flood = visitor(1, 1);
+        FakeStream flood = visitor(1, 1);
         visitor(1, 2);
         visitor(1, 3);
         visitor(2, 4);
@@ -94,32 +94,32 @@ class PeerStreamsTest {
         visitor(4, 6);
         visitor(5, 7);
 
-        assertThat(new Visitor(6, 8).comes()).isTrue();
+        assertThat(new FakeStream(6, 8).comes()).isTrue();
         assertThat(closed).containsExactly(flood);
     }
 
     @Test
-    void betweenEqualsOnlyWhoIsOverdueGivesWay() {
-        Visitor first = visitor(1, 0);
+    void amongEqualsOnlyOverdueStreamsAreEvicted() {
+        FakeStream first = visitor(1, 0);
         for (int host = 2; host <= 8; host++) {
             visitor(host, host);
         }
 
-        assertThat(new Visitor(9, 10).comes()).isFalse();
-        assertThat(new Visitor(9, OVERDUE).comes()).isTrue();
+        assertThat(new FakeStream(9, 10).comes()).isFalse();
+        assertThat(new FakeStream(9, OVERDUE).comes()).isTrue();
         assertThat(closed).containsExactly(first);
     }
 
     @Test
-    void theAddressWithMostMemoryGivesWayToOneThatNeedsLessThanHalf() {
-        Visitor large = visitor(1, 0);
-        Visitor more = visitor(1, 1);
-        Visitor small = visitor(2, 2);
+    void addressWithMostMemoryIsEvictedForOneThatNeedsLessThanHalf() {
+        FakeStream large = visitor(1, 0);
+        FakeStream more = visitor(1, 1);
+        FakeStream small = visitor(2, 2);
         assertThat(large.takes(400, 3)).isTrue();
         assertThat(more.takes(400, 3)).isTrue();
         assertThat(small.takes(100, 3)).isTrue();
 
-        Visitor member = visitor(3, 4);
+        FakeStream member = visitor(3, 4);
         assertThat(member.takes(350, 5)).isTrue();
 
         assertThat(closed).containsExactly(large);
@@ -127,13 +127,13 @@ class PeerStreamsTest {
     }
 
     @Test
-    void membersThatComeAtATimeLetTheFirstOnesFinish() {
+    void concurrentMembersAreServedInArrivalOrder() {
         for (int host = 1; host <= 5; host++) {
-            Visitor member = visitor(host, host);
+            FakeStream member = visitor(host, host);
             member.needed = 200;
             assertThat(member.takes(190, 6)).isTrue();
         }
-        Visitor late = visitor(6, 6);
+        FakeStream late = visitor(6, 6);
         late.needed = 220;
 
         assertThat(late.takes(100, 7)).isFalse();
@@ -147,9 +147,9 @@ class PeerStreamsTest {
     }
 
     @Test
-    void whoHoldsMostGetsNoMoreFromOthers() {
-        Visitor small = visitor(1, 0);
-        Visitor large = visitor(2, 1);
+    void largestHolderCannotEvictOthers() {
+        FakeStream small = visitor(1, 0);
+        FakeStream large = visitor(2, 1);
         assertThat(small.takes(300, 2)).isTrue();
         assertThat(large.takes(600, 2)).isTrue();
 
@@ -159,7 +159,7 @@ class PeerStreamsTest {
     }
 
     @Test
-    void nobodyGivesWayToWhatCanNeverBeHeld() {
+    void nothingIsEvictedForAMessageThatCanNeverFit() {
         assertThat(visitor(1, 0).takes(900, 0)).isTrue();
 
         assertThat(visitor(2, 0).takes(1001, 2 * OVERDUE)).isFalse();

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * "re: x".
  */
 final class Station implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** A heap size of which one twentieth holds the largest messages of these tests. */
     static final long LARGE_HEAP = 1L << 30;
@@ -113,11 +113,11 @@ final class Station implements AutoCloseable {
     }
 
     CallResult call(InetSocketAddress to, String text, boolean wantsReply) throws Exception {
-        return call(to, text, wantsReply, PATIENCE);
+        return call(to, text, wantsReply, TIMEOUT);
     }
 
     CallResult call(InetSocketAddress to, String text, boolean wantsReply, Duration timeout) throws Exception {
-        return begin(to, text, wantsReply, timeout).get(PATIENCE.toSeconds() + 5, TimeUnit.SECONDS);
+        return begin(to, text, wantsReply, timeout).get(TIMEOUT.toSeconds() + 5, TimeUnit.SECONDS);
     }
 
     CompletableFuture<CallResult> begin(InetSocketAddress to, String text, boolean wantsReply, Duration timeout) {
@@ -153,7 +153,7 @@ final class Station implements AutoCloseable {
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        T next = queue.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        T next = queue.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("nothing came").isNotNull();
         return next;
     }
@@ -190,7 +190,7 @@ final class Station implements AutoCloseable {
 
     /** Waits for a condition, evaluating it repeatedly on the event loop. */
     private void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         var isMet = new CompletableFuture<Boolean>();
         do {
             onLoop(() -> {

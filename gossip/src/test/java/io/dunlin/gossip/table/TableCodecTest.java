@@ -26,7 +26,7 @@ class TableCodecTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void whatIsWrittenIsRead(TableMessage message) throws ProtocolException {
+    void roundTrips(TableMessage message) throws ProtocolException {
         byte[] bytes = TableCodec.encode(message);
         assertThat(TableCodec.isTableMessage(bytes)).isTrue();
         assertThat(TableCodec.decode(bytes)).isEqualTo(message);
@@ -34,7 +34,7 @@ class TableCodecTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void refusesAMessageCutAnywhere(TableMessage message) {
+    void rejectsTruncationAtEveryLength(TableMessage message) {
         byte[] bytes = TableCodec.encode(message);
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
@@ -44,7 +44,7 @@ class TableCodecTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void refusesWhatFollowsAMessage(TableMessage message) {
+    void rejectsTrailingBytes(TableMessage message) {
         byte[] bytes = TableCodec.encode(message);
         byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
         assertThatThrownBy(() -> TableCodec.decode(longer))
@@ -53,7 +53,7 @@ class TableCodecTest {
     }
 
     @Test
-    void theWireStaysAsItIs() {
+    void wireFormatIsStable() {
         assertThat(hex(new Summary("n1", 0x0102_0304_0506_0708L)))
                 .isEqualTo("d7444c0101" + "026e31" + "0102030405060708");
         assertThat(hex(new Busy("n1", 300))).isEqualTo("d7444c0106" + "026e31" + "ac02");
@@ -94,7 +94,7 @@ class TableCodecTest {
     }
 
     @Test
-    void refusesWhatIsLongerThanAllowed() {
+    void rejectsOversizedInput() {
         byte[] bytes = Arrays.copyOf(TableCodec.encode(new Summary("n", 0)), TableCodec.MAX_MESSAGE + 1);
         assertThatThrownBy(() -> TableCodec.decode(bytes)).isInstanceOf(ProtocolException.class);
         byte[] value = TableCodec.encode(new Update(range("k", Bytes.wrap(new byte[TableCodec.MAX_VALUE + 1]))));
@@ -109,14 +109,14 @@ class TableCodecTest {
     }
 
     @Test
-    void foreignMessagesAreNotTakenForItsOwn() {
+    void foreignMessagesAreNotTableMessages() {
         for (String foreign : List.of("", "x", "hello", "\u0004\u0085", "DL")) {
             assertThat(TableCodec.isTableMessage(Bytes.utf8(foreign).array())).isFalse();
         }
     }
 
     @Test
-    void sizesAreNotLessThanWhatIsWritten() {
+    void sizeEstimatesAreUpperBounds() {
         var ranges = new ArrayList<RowRange>();
         int size = 0;
         for (int i = 0; i < 50; i++) {

@@ -29,7 +29,7 @@ class HostPortTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", ":80", "a b:80", "a:b", "a:", "a:-1", "a:65536", "[fd00::1", "fd00::1]:80", "a/b", "[]:1"})
-    void refusesAnythingElseAndSaysWhatWasGiven(String text) {
+    void rejectsInvalidInputAndQuotesIt(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> HostPort.parse(text, 7946))
                 .withMessageContaining("\"" + text + "\"")
@@ -37,7 +37,7 @@ class HostPortTest {
     }
 
     @Test
-    void looksNoNamesUp() {
+    void doesNotResolveNames() {
         assertThat(HostPort.parse("127.0.0.1:80", 0).address())
                 .isEqualTo(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 80));
         assertThat(HostPort.parse("localhost:80", 0).address())
@@ -45,7 +45,7 @@ class HostPortTest {
     }
 
     @Test
-    void isWrittenAsItIsRead() {
+    void formatsInTheSyntaxItParses() {
         assertThat(HostPort.parse("[fd00::1]:80", 0)).hasToString("[fd00::1]:80");
         assertThat(HostPort.parse("a.b:80", 0)).hasToString("a.b:80");
         assertThat(HostPort.text(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 1)))

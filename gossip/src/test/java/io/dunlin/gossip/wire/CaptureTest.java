@@ -35,7 +35,7 @@ class CaptureTest {
         "memberlist-key24.pcap, 24, 2",
         "memberlist-key32-zero.pcap, 32, 2",
     })
-    void eachPacketAndStreamIsUnderstoodAndBecomesTheSameBytesAgain(String name, int keyLength, int protocol)
+    void everyPacketAndStreamRoundTripsToTheSameBytes(String name, int keyLength, int protocol)
             throws ProtocolException {
         Capture capture = Capture.named(name);
         KeyRing ring = keyLength == 0 ? null : KeyRing.of(new byte[keyLength]);
@@ -148,7 +148,7 @@ class CaptureTest {
     }
 
     @Test
-    void aJoinCarriesWhatTheAgentsWereToldToSay() throws ProtocolException {
+    void joinCarriesTheAgentsConfiguredState() throws ProtocolException {
         Capture capture = Capture.named("memberlist-key24.pcap");
         KeyRing ring = KeyRing.of(new byte[24]);
         var joiner = (PushPull) understoodStream(capture.streams().get(0), ring);
@@ -167,7 +167,7 @@ class CaptureTest {
     }
 
     @Test
-    void refusalsSayWhatTheyRefuse() throws ProtocolException {
+    void refusalsCarryTheirReason() throws ProtocolException {
         var refusals = new ArrayList<String>();
         for (byte[] stream : Capture.named("memberlist-refusals.pcap").streams()) {
             boolean isEncrypted = stream[0] == MessageType.ENCRYPTED;

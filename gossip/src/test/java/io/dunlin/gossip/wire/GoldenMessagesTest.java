@@ -168,7 +168,7 @@ class GoldenMessagesTest {
     @Test
     void textThatFillsTheTableOfCodesTwice() throws ProtocolException {
         byte[] golden = golden("compressed-text");
-        byte[] text = new Compression().decompressed(golden, 0, golden.length, new Allowance(60_000));
+        byte[] text = new Compression().decompressed(golden, 0, golden.length, new DecompressionBudget(60_000));
         var expected = new StringBuilder();
         for (int i = 0; expected.length() < 60_000; i++) {
             expected.append("line %d of a long text %d ".formatted(i, i * i));

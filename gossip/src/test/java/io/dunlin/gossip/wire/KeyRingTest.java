@@ -50,7 +50,7 @@ class KeyRingTest {
     }
 
     @Test
-    void whatIsSoAlreadyOrIsNotThereChangesNothing() {
+    void redundantOrUnknownKeysChangeNothing() {
         try (var ring = KeyRing.of(FIRST, SECOND, FIRST)) {
             assertThat(ring.install(SECOND)).isEqualTo(Outcome.UNCHANGED);
             assertThat(ring.use(FIRST)).isEqualTo(Outcome.UNCHANGED);
@@ -82,7 +82,7 @@ class KeyRingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 15, 17, 23, 25, 31, 33, 64})
-    void aKeyOfAnotherLengthIsACallersMistake(int length) {
+    void rejectsInvalidKeyLengths(int length) {
         var key = new byte[length];
         String message = "invalid key length " + length + ": expected 16, 24 or 32 bytes";
         try (var ring = KeyRing.of(FIRST)) {

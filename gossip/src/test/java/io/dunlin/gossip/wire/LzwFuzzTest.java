@@ -16,7 +16,7 @@ class LzwFuzzTest {
     void undoesWhatItDidAndEndsWhatItDidNot(byte[] data) throws ProtocolException {
         byte[] text = data;
         try {
-            text = decoder.decode(data, 0, data.length, new Allowance(MAX));
+            text = decoder.decode(data, 0, data.length, new DecompressionBudget(MAX));
             assertThat(text.length).isLessThanOrEqualTo(MAX);
         } catch (ProtocolException e) {
             assertThat(e.reason()).isIn(Refused.TRUNCATED, Refused.MALFORMED, Refused.DECOMPRESSES_TOO_LARGE);
@@ -24,7 +24,7 @@ class LzwFuzzTest {
         var room = new byte[LzwEncoder.maxLength(text.length)];
         int length = encoder.encode(text, room);
         byte[] compressed = Arrays.copyOf(room, length);
-        assertThat(decoder.decode(compressed, 0, length, new Allowance(text.length)))
+        assertThat(decoder.decode(compressed, 0, length, new DecompressionBudget(text.length)))
                 .isEqualTo(text);
     }
 }

@@ -35,7 +35,7 @@ class LzwTest {
     }
 
     @Property
-    void undoesWhatItDid(@ForAll("texts") byte[] text) throws ProtocolException {
+    void roundTrips(@ForAll("texts") byte[] text) throws ProtocolException {
         byte[] compressed = compress(text);
         assertThat(decompress(compressed)).isEqualTo(text);
         assertThat(compressed.length).isLessThanOrEqualTo(LzwEncoder.maxLength(text.length));
@@ -57,10 +57,12 @@ class LzwTest {
         var decoder = new LzwDecoder();
         var room = new byte[LzwEncoder.maxLength(Math.max(before.length, text.length))];
         int length = encoder.encode(before, room);
-        assertThat(decoder.decode(room, 0, length, new Allowance(ANY))).isEqualTo(before);
+        assertThat(decoder.decode(room, 0, length, new DecompressionBudget(ANY)))
+                .isEqualTo(before);
         length = encoder.encode(text, room);
         assertThat(Arrays.copyOf(room, length)).isEqualTo(compress(text));
-        assertThat(decoder.decode(room, 0, length, new Allowance(ANY))).isEqualTo(text);
+        assertThat(decoder.decode(room, 0, length, new DecompressionBudget(ANY)))
+                .isEqualTo(text);
     }
 
     @Provide
@@ -110,13 +112,13 @@ class LzwTest {
     }
 
     @Test
-    void ignoresWhatFollowsTheEnd() throws ProtocolException {
+    void ignoresBytesAfterTheEndCode() throws ProtocolException {
         byte[] compressed = compress("text".getBytes(US_ASCII));
         assertThat(decompress(Arrays.copyOf(compressed, compressed.length + 7))).isEqualTo("text".getBytes(US_ASCII));
     }
 
     @Test
-    void refusesTextThatEndsTooEarly() {
+    void rejectsTruncatedInput() {
         byte[] compressed = compress("a text that is a text".getBytes(US_ASCII));
         for (int length = 0; length < compressed.length; length++) {
             refuses(Refused.TRUNCATED, Arrays.copyOf(compressed, length), ANY);
@@ -124,7 +126,7 @@ class LzwTest {
     }
 
     @Test
-    void refusesACodeThatStandsForNothingYet() {
+    void rejectsAnUndefinedCode() {
         refuses(Refused.MALFORMED, new Codes().write(258).bytes(), ANY);
         refuses(Refused.MALFORMED, new Codes().write('a').write(259).bytes(), ANY);
         refuses(
@@ -134,17 +136,17 @@ class LzwTest {
     }
 
     @Test
-    void becomesNoLargerThanAllowed() throws ProtocolException {
+    void respectsTheDecompressionLimit() throws ProtocolException {
         byte[] bomb = compress(new byte[ANY]);
         assertThat(bomb.length).isLessThan(3_000);
-        assertThat(new LzwDecoder().decode(bomb, 0, bomb.length, new Allowance(ANY)))
+        assertThat(new LzwDecoder().decode(bomb, 0, bomb.length, new DecompressionBudget(ANY)))
                 .hasSize(ANY);
         refuses(Refused.DECOMPRESSES_TOO_LARGE, bomb, ANY - 1);
         refuses(Refused.DECOMPRESSES_TOO_LARGE, bomb, 0);
     }
 
     @Test
-    void saysWhenItDoesNotFit() {
+    void reportsOutputOverflow() {
         byte[] text = "no byte of it comes twic".getBytes(US_ASCII);
         int length = compress(text).length;
         assertThat(new LzwEncoder().encode(text, new byte[length])).isEqualTo(length);
@@ -155,7 +157,8 @@ class LzwTest {
 
     private static void refuses(Refused reason, byte[] compressed, int max) {
         assertThatExceptionOfType(ProtocolException.class)
-                .isThrownBy(() -> new LzwDecoder().decode(compressed, 0, compressed.length, new Allowance(max)))
+                .isThrownBy(
+                        () -> new LzwDecoder().decode(compressed, 0, compressed.length, new DecompressionBudget(max)))
                 .extracting(ProtocolException::reason)
                 .isEqualTo(reason);
     }
@@ -166,7 +169,7 @@ class LzwTest {
     }
 
     private static byte[] decompress(byte[] compressed) throws ProtocolException {
-        return new LzwDecoder().decode(compressed, 0, compressed.length, new Allowance(ANY));
+        return new LzwDecoder().decode(compressed, 0, compressed.length, new DecompressionBudget(ANY));
     }
 
     /** A code writer that never clears the table on its own. */

@@ -46,7 +46,7 @@ class MessageCodecTest {
     }
 
     @Property
-    void whatWasEncodedIsDecoded(@ForAll("messages") Message message) throws ProtocolException {
+    void roundTrips(@ForAll("messages") Message message) throws ProtocolException {
         byte[] bytes = MessageCodec.encode(message);
         assertThat(MessageCodec.decode(bytes, 0, bytes.length)).isEqualTo(message);
         // at any offset in a packet, regardless of the surrounding bytes
@@ -63,7 +63,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("ofEachKind")
-    void eachMessageIsRefusedWhereverItEnds(Message message) {
+    void rejectsTruncationAtEveryLength(Message message) {
         byte[] bytes = MessageCodec.encode(message);
         for (int length = 0; length < bytes.length; length++) {
             refuses(Refused.TRUNCATED, Arrays.copyOf(bytes, length));
@@ -97,7 +97,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {MessageType.ALIVE, MessageType.INDIRECT_PING})
-    void anAddressThatIsMissingIsNotMadeUp(int type) {
+    void missingAddressIsRejected(int type) {
         refuses(Refused.MALFORMED, new byte[] {(byte) type, (byte) 0x80});
     }
 
@@ -249,7 +249,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void whatIsNoMapOrHasNoNamesIsMalformed() {
+    void nonMapOrNonStringKeyIsMalformed() {
         refuses(Refused.MALFORMED, new byte[] {MessageType.NACK, 0x01});
         refuses(Refused.MALFORMED, new byte[] {MessageType.NACK, (byte) 0x91, 0x01});
         refuses(Refused.MALFORMED, new byte[] {MessageType.NACK, (byte) 0x81, 0x01, 0x01});
@@ -265,7 +265,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void whatTheWireCannotCarryIsACallersMistake() {
+    void encodingRejectsUnrepresentableValues() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageCodec.encode(new Nack(0x1_0000_0000L)))
                 .withMessage("invalid number 4294967296: expected 0 to 4294967295");

@@ -52,8 +52,7 @@ class PacketCodecTest {
     }
 
     @Property(tries = 300)
-    void whatWasEncodedIsDecoded(
-            @ForAll("messages") List<Message> messages, @ForAll boolean crc, @ForAll Random random) {
+    void roundTrips(@ForAll("messages") List<Message> messages, @ForAll boolean crc, @ForAll Random random) {
         List<PacketCodec> codecs = codecs().toList();
         PacketCodec codec = codecs.get(random.nextInt(codecs.size()));
         byte[] packet = codec.encode(encoded(messages), crc);
@@ -74,7 +73,7 @@ class PacketCodecTest {
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void eachPacketIsRefusedWhereverItEnds(PacketCodec codec) {
+    void rejectsTruncationAtEveryLength(PacketCodec codec) {
         for (boolean crc : new boolean[] {false, true}) {
             byte[] packet = codec.encode(encoded(THREE), crc);
             for (int length = 0; length < packet.length; length++) {
@@ -149,7 +148,7 @@ class PacketCodecTest {
     }
 
     @Test
-    void aMessageAloneIsItsPacket() {
+    void singleMessageNeedsNoEnvelope() {
         byte[] message = MessageCodec.encode(new Nack(7));
         assertThat(plain().encode(List.of(message), false)).isSameAs(message);
         assertThat(new PacketCodec("", null, true, new Random(1)).encode(List.of(message), false))
@@ -191,7 +190,7 @@ class PacketCodecTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"", "blue"})
-    void aPacketIsLaidOutAsMemberlistSays(String label) throws GeneralSecurityException {
+    void packetLayoutMatchesMemberlist(String label) throws GeneralSecurityException {
         byte[] message = MessageCodec.encode(new Nack(1));
         byte[] text = label.getBytes(US_ASCII);
         byte[] header = label.isEmpty() ? new byte[0] : new byte[] {(byte) 244, 4, 'b', 'l', 'u', 'e'};
@@ -232,7 +231,7 @@ class PacketCodecTest {
     }
 
     @Test
-    void whatIsInTheClearIsRefusedWhereThereIsARing() {
+    void plaintextIsRejectedWithAKeyRing() {
         var keyed = new PacketCodec("", KeyRing.of(new byte[16]), false, new Random(1));
         assertThat(keyed.decode(plain().encode(encoded(THREE), false), (each, _) -> out.add(each)))
                 .isEqualTo(Refused.NOT_ENCRYPTED);
@@ -242,7 +241,7 @@ class PacketCodecTest {
     }
 
     @Test
-    void whatIsEncryptedIsNonsenseWithoutARing() {
+    void ciphertextIsRejectedWithoutAKeyRing() {
         byte[] packet =
                 new PacketCodec("", KeyRing.of(new byte[16]), false, new Random(1)).encode(encoded(THREE), false);
         assertThat(plain().decode(packet, (each, _) -> out.add(each))).isEqualTo(Refused.MALFORMED);
@@ -250,7 +249,7 @@ class PacketCodecTest {
     }
 
     @Test
-    void withoutTheKeyNothingIsOpened() {
+    void decryptionFailsWithoutTheKey() {
         byte[] packet =
                 new PacketCodec("", KeyRing.of(new byte[16]), false, new Random(1)).encode(encoded(THREE), false);
         var other = new PacketCodec("", KeyRing.of(new byte[32], new byte[24]), false, new Random(1));
@@ -259,7 +258,7 @@ class PacketCodecTest {
     }
 
     @Test
-    void aClosedRingSealsNothingAndOpensNothing() {
+    void closedRingNeitherEncryptsNorDecrypts() {
         KeyRing ring = KeyRing.of(new byte[16]);
         var codec = new PacketCodec("", ring, false, new Random(1));
         byte[] packet = codec.encode(encoded(THREE), false);
@@ -319,14 +318,14 @@ class PacketCodecTest {
     }
 
     @Test
-    void aCompoundOfNothingIsNothing() {
+    void emptyCompoundYieldsNoMessages() {
         assertThat(plain().decode(new byte[] {MessageType.COMPOUND, 0}, (each, _) -> out.add(each)))
                 .isNull();
         assertThat(out).isEmpty();
     }
 
     @Test
-    void otherCompressionIsSaidToBeUnsupported() {
+    void otherCompressionIsReportedAsUnsupported() {
         byte[] packet = new Compression().compressed(MessageCodec.encode(new Nack(1)));
         int algorithm = 2 + Field.ALGO.encoded().length;
         assertThat(packet[algorithm]).isZero();
@@ -342,7 +341,7 @@ class PacketCodecTest {
     }
 
     @Test
-    void aCrcHasItsPlaceInFrontOfAllElse() {
+    void crcIsValidOnlyAsTheOutermostEnvelope() {
         byte[] checked = plain().encode(encoded(THREE), true);
         assertThat(plain().decode(plain().encode(List.of(checked, checked), false), (each, _) -> out.add(each)))
                 .isEqualTo(Refused.UNKNOWN_TYPE);
@@ -352,7 +351,7 @@ class PacketCodecTest {
     }
 
     @Test
-    void saysHowMuchItAdds() {
+    void reportsItsOverhead() {
         KeyRing ring = KeyRing.of(new byte[16]);
         assertThat(plain().overhead()).isEqualTo(5);
         assertThat(labelled("blue").overhead()).isEqualTo(5 + 6);

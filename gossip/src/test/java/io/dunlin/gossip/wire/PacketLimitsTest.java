@@ -87,7 +87,7 @@ class PacketLimitsTest {
     }
 
     @Test
-    void aBombDoesNotGoOff() {
+    void rejectsDecompressionBombs() {
         byte[] bomb = new Compression().compressed(new byte[PacketCodec.MAX_PACKET + 1]);
         assertThat(bomb.length).isLessThan(600);
         assertThat(plain().decode(bomb, (each, _) -> out.add(each))).isEqualTo(Refused.DECOMPRESSES_TOO_LARGE);
@@ -102,7 +102,7 @@ class PacketLimitsTest {
     }
 
     @Test
-    void whatFailsToDecompressCountsToo() {
+    void failedDecompressionIsChargedToTheBudget() {
         byte[] third = new byte[PacketCodec.MAX_PACKET / 3];
         third[0] = MessageType.USER;
         byte[] codes = LzwTest.compress(third);

@@ -18,14 +18,14 @@ class PrintableTextTest {
                 "web\u202ebew",
                 "\u2067web"
             })
-    void nothingEndsALineOrSteersATerminal(String name) {
+    void replacesLineBreaksAndTerminalControls(String name) {
         String printed = PrintableText.of(name);
         assertThat(printed).hasSameSizeAs(name).contains("web");
         assertThat(printed.chars()).allMatch(c -> PrintableText.isPrintable((char) (int) c));
     }
 
     @Test
-    void whatCanBePrintedStaysAsItIs() {
+    void printableTextIsUnchanged() {
         for (String text : new String[] {"", "web.1", "Käse, 価格, \uD83D\uDE00"}) {
             assertThat(PrintableText.of(text)).isSameAs(text);
         }

@@ -67,7 +67,7 @@ class StreamCodecTest {
     }
 
     @Property(tries = 300)
-    void whatWasEncodedIsFramedAndDecoded(@ForAll("messages") Message message, @ForAll Random random)
+    void roundTripsThroughTheFramer(@ForAll("messages") Message message, @ForAll Random random)
             throws ProtocolException {
         List<StreamCodec> codecs = codecs().toList();
         StreamCodec codec = codecs.get(random.nextInt(codecs.size()));
@@ -99,7 +99,7 @@ class StreamCodecTest {
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void eachMessageIsRefusedWhereverItEnds(StreamCodec codec) {
+    void rejectsTruncationAtEveryLength(StreamCodec codec) {
         ofEachKind().forEach(message -> {
             byte[] bytes = codec.encode(message);
             for (int length = 0; length < bytes.length; length++) {
@@ -135,7 +135,7 @@ class StreamCodecTest {
     }
 
     @Test
-    void whatOpensAStreamHasTheLabelAndWhatAnswersHasNone() throws ProtocolException {
+    void onlyRequestsCarryTheLabel() throws ProtocolException {
         StreamCodec blue = plain("blue");
         Message message = new User(Bytes.utf8("data"));
         byte[] request = blue.encode(message);
@@ -155,7 +155,7 @@ class StreamCodecTest {
      * ciphertext and tag, with the type, length and label as authenticated data.
      */
     @Test
-    void anEncryptedMessageIsLaidOutAsMemberlistSays() throws GeneralSecurityException {
+    void encryptedLayoutMatchesMemberlist() throws GeneralSecurityException {
         Message message = new User(Bytes.utf8("data"));
         byte[] key = new byte[16];
         var codec = new StreamCodec("blue", KeyRing.of(key), false, new Random(1));
@@ -183,7 +183,7 @@ class StreamCodecTest {
     }
 
     @Test
-    void inTheClearAgainstEncryptedIsRefusedAndSaid() {
+    void encryptionMismatchIsRejectedWithItsReason() {
         var keyed = new StreamCodec("", KeyRing.of(new byte[16]), false, new Random(1));
         var other = new StreamCodec("", KeyRing.of(new byte[32]), false, new Random(1));
         Message message = new User(Bytes.utf8("data"));
@@ -220,7 +220,7 @@ class StreamCodecTest {
     }
 
     @Test
-    void packetsOfOtherKindsAreACallersMistake() {
+    void encodingRejectsPacketOnlyMessages() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> plain("").encode(new Nack(1)))
                 .withMessage("Nack must be sent in a packet, not on a stream");
@@ -349,7 +349,7 @@ class StreamCodecTest {
     }
 
     @Test
-    void aBombDoesNotGoOff() {
+    void rejectsDecompressionBombs() {
         byte[] bomb = new Compression().compressed(new byte[StreamCodec.MAX_CLEAR + 1]);
         assertThat(bomb.length).isLessThan(40_000);
         refuses(Refused.DECOMPRESSES_TOO_LARGE, plain(""), bomb);
@@ -380,7 +380,7 @@ class StreamCodecTest {
     }
 
     @Test
-    void aRefusalIsReadEvenIfItIsNoText() throws ProtocolException {
+    void refusalWithInvalidUtf8IsStillDecoded() throws ProtocolException {
         byte[] bytes = new MsgPackWriter(16)
                 .type(MessageType.REFUSAL)
                 .map(1)

@@ -42,7 +42,7 @@ class TurningKeysTest {
     }
 
     @Test
-    void takesTheNewestThatTheOtherHasToo() {
+    void selectsTheNewestSharedKey() {
         assertThat(chosen(holding(2, 1), holding(2, 1))).isEqualTo(fingerprint(2));
         assertThat(chosen(holding(2, 1), holding(1))).isEqualTo(fingerprint(1));
         assertThat(chosen(holding(1), holding(2, 1))).isEqualTo(fingerprint(1));
@@ -52,7 +52,7 @@ class TurningKeysTest {
     }
 
     @Property
-    void whatIsSaidIsReadWhateverKeysBothHave(
+    void messagesDecryptForAnyCombinationOfKeys(
             @ForAll("keys") List<Integer> ours,
             @ForAll("keys") List<Integer> theirs,
             @ForAll @Size(max = 475) byte[] meta) {
@@ -96,7 +96,7 @@ class TurningKeysTest {
     }
 
     @Property
-    void metadataOfOthersIsNoAnnouncementOrHasOne(@ForAll @Size(max = 512) byte[] meta, @ForAll byte count) {
+    void arbitraryMetadataIsHandledSafely(@ForAll @Size(max = 512) byte[] meta, @ForAll byte count) {
         byte[] forged = Arrays.copyOf(meta, meta.length + 5);
         forged[meta.length] = count;
         System.arraycopy("DKey".getBytes(US_ASCII), 0, forged, meta.length + 1, 4);
@@ -108,7 +108,7 @@ class TurningKeysTest {
     }
 
     @Test
-    void aKeyThatIsTakenAwayIsWipedAndOneThatStaysIsNot() {
+    void onlyRemovedKeysAreWiped() {
         TurningKeys keys = holding(2, 1);
         KeyRing.Key old = keys.keys().get(1);
         KeyRing.Key kept = keys.keys().getFirst();
@@ -121,7 +121,7 @@ class TurningKeysTest {
     }
 
     @Test
-    void whatIsSaidByAKeyThatWasJustTakenAwayIsSaidByTheRings() {
+    void removedKeyFallsBackToThePrimaryKey() {
         TurningKeys keys = holding(1);
         KeyRing.Key gone = keys.keys().getFirst();
         keys.close();
@@ -132,7 +132,7 @@ class TurningKeysTest {
     }
 
     @Test
-    void countsWhatWasSealedByTheNewest() {
+    void countsMessagesEncryptedWithTheNewestKey() {
         TurningKeys keys = holding(2, 1);
         var codec = new PacketCodec("", keys, false, new Random(1));
         List<byte[]> message = List.of(MessageCodec.encode(new Message.Nack(1)));
@@ -148,7 +148,7 @@ class TurningKeysTest {
     }
 
     @Test
-    void refusesMoreThanEightAndWhatIsNoKey() {
+    void rejectsTooManyOrInvalidKeys() {
         TurningKeys keys = holding();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> keys.turn(Collections.nCopies(9, key(1))))
@@ -158,7 +158,7 @@ class TurningKeysTest {
     }
 
     @Test
-    void saysNothingOfKeysButTheirFingerprints() {
+    void printsOnlyFingerprints() {
         assertThat(holding(1)).hasToString("TurningKeys[" + fingerprint(1) + "] and KeyRing[" + fingerprint(100) + "]");
     }
 }

@@ -67,7 +67,8 @@ public final class AeadEngines {
      */
     public static AeadEngine load(String name) {
         for (Candidate candidate : CANDIDATES) {
-            if (begins(candidate.name(), name) && candidate.probe().get() instanceof Probe.Found(AeadEngine engine)) {
+            if (startsWithIgnoreCase(candidate.name(), name)
+                    && candidate.probe().get() instanceof Probe.Found(AeadEngine engine)) {
                 return SelfTest.checked(engine);
             }
         }
@@ -125,7 +126,7 @@ public final class AeadEngines {
      */
     public AeadEngine named(String name) {
         for (Tested each : tested) {
-            if (begins(each.engine().name(), name)) {
+            if (startsWithIgnoreCase(each.engine().name(), name)) {
                 return each.engine();
             }
         }
@@ -136,7 +137,7 @@ public final class AeadEngines {
                 + (whyNot.isEmpty() ? "" : " (missing: " + String.join("; ", whyNot) + ")"));
     }
 
-    private static boolean begins(String name, String wanted) {
-        return !wanted.isEmpty() && name.regionMatches(true, 0, wanted, 0, wanted.length());
+    private static boolean startsWithIgnoreCase(String name, String prefix) {
+        return !prefix.isEmpty() && name.regionMatches(true, 0, prefix, 0, prefix.length());
     }
 }

@@ -52,7 +52,7 @@ final class BouncyCastle implements AeadEngine {
 
         @Override
         public void seal(Memory memory, int from, int length, int to, Memory beside, int aadLength) {
-            SealedText.check(memory, from, length, to);
+            EncryptionBounds.check(memory, from, length, to);
             try {
                 crypt(true, memory, from, length, to, beside, aadLength);
             } catch (InvalidCipherTextException e) {

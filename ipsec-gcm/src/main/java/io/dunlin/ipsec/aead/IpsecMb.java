@@ -33,7 +33,7 @@ final class IpsecMb implements AeadEngine {
         if (!version(library).isKnown()) {
             return missing("version " + version(library) + " is not supported: expected 1.3.0 or 2.0");
         }
-        String fault = Functions.FAULT;
+        String fault = Functions.INIT_ERROR;
         return fault == null ? new AeadEngines.Probe.Found(new IpsecMb()) : missing(fault);
     }
 
@@ -91,9 +91,9 @@ final class IpsecMb implements AeadEngine {
         @Override
         public void seal(Memory memory, int from, int length, int to, Memory beside, int aadLength) {
             try {
-                SealedText.check(memory, from, length, to);
-                long base = NativeText.base(memory, isClosed);
-                long nonce = NativeText.besideAddress(beside, aadLength);
+                EncryptionBounds.check(memory, from, length, to);
+                long base = NativeAddresses.base(memory, isClosed);
+                long nonce = NativeAddresses.parametersAddress(beside, aadLength);
                 Functions.encrypt(
                         isAes256,
                         keyData.address(),
@@ -112,11 +112,11 @@ final class IpsecMb implements AeadEngine {
         @Override
         public boolean open(Memory memory, int at, int length, Memory beside, int aadLength) {
             try {
-                long text = NativeText.address(memory, at, length, isClosed);
-                long nonce = NativeText.besideAddress(beside, aadLength);
+                long text = NativeAddresses.address(memory, at, length, isClosed);
+                long nonce = NativeAddresses.parametersAddress(beside, aadLength);
                 Functions.decrypt(
                         isAes256, keyData.address(), context.address(), text, length, nonce, aadLength, tag.address());
-                return isTag(memory, at + length);
+                return matchesTag(memory, at + length);
             } finally {
                 Reference.reachabilityFence(memory);
                 Reference.reachabilityFence(beside);
@@ -127,7 +127,7 @@ final class IpsecMb implements AeadEngine {
          * Returns whether the computed tag equals the one at {@code at}. The comparison runs in constant time to avoid
          * a timing side channel.
          */
-        private boolean isTag(Memory memory, int at) {
+        private boolean matchesTag(Memory memory, int at) {
             long difference =
                     (tag.hostI64(0) ^ memory.hostI64(at)) | (tag.hostI64(Long.BYTES) ^ memory.hostI64(at + Long.BYTES));
             return difference == 0;
@@ -172,7 +172,7 @@ final class IpsecMb implements AeadEngine {
         private static final MemorySegment MANAGER;
         private static final boolean OVERLOOKS_VAES;
         /** The reason why the library cannot be used on this machine, or null. */
-        static final @Nullable String FAULT;
+        static final @Nullable String INIT_ERROR;
 
         static {
             var features = LIBRARY.link("imb_get_feature_flags", FunctionDescriptor.of(JAVA_LONG));
@@ -185,7 +185,7 @@ final class IpsecMb implements AeadEngine {
                 int errno = (int) error.invokeExact(manager);
                 MANAGER = NativeLibrary.memory(manager.address(), MANAGER_SIZE); // small, and never freed
                 OVERLOOKS_VAES = VERSION.overlooksVaes((long) features.invokeExact());
-                FAULT = errno == 0 ? null : "initialization failed on this CPU: error " + errno;
+                INIT_ERROR = errno == 0 ? null : "initialization failed on this CPU: error " + errno;
             } catch (Throwable t) {
                 throw NativeLibrary.unexpected(t);
             }
@@ -200,8 +200,8 @@ final class IpsecMb implements AeadEngine {
 
         private static MethodHandle link(long offset, String name, FunctionDescriptor type) {
             return OVERLOOKS_VAES
-                    ? LIBRARY.linkShort(name + "_vaes_avx2", type)
-                    : NativeLibrary.linkShort(MANAGER.get(ADDRESS, offset), type);
+                    ? LIBRARY.linkCritical(name + "_vaes_avx2", type)
+                    : NativeLibrary.linkCritical(MANAGER.get(ADDRESS, offset), type);
         }
 
         static void prepare(boolean isAes256, long key, long keyData) {

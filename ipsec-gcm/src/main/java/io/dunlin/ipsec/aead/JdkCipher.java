@@ -54,7 +54,7 @@ final class JdkCipher implements AeadEngine {
 
         @Override
         public void seal(Memory memory, int from, int length, int to, Memory beside, int aadLength) {
-            SealedText.check(memory, from, length, to);
+            EncryptionBounds.check(memory, from, length, to);
             try {
                 begin(sealing, Cipher.ENCRYPT_MODE, memory, from, length, beside, aadLength);
                 int written = sealing.doFinal(in, 0, length, out, 0);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class NativeLibrary {
     private static final Linker LINKER = Linker.nativeLinker();
     /** Skips the thread state transition. Only for non-blocking calls that take at most a microsecond. */
-    private static final Linker.Option SHORT = Linker.Option.critical(false);
+    private static final Linker.Option CRITICAL = Linker.Option.critical(false);
 
     private final SymbolLookup symbols;
 
@@ -40,13 +40,13 @@ final class NativeLibrary {
     }
 
     /** Links a short, per-packet function as a critical call. */
-    MethodHandle linkShort(String name, FunctionDescriptor type) {
-        return LINKER.downcallHandle(symbols.findOrThrow(name), type, SHORT);
+    MethodHandle linkCritical(String name, FunctionDescriptor type) {
+        return LINKER.downcallHandle(symbols.findOrThrow(name), type, CRITICAL);
     }
 
     /** Links a short, per-packet function at a known address as a critical call. */
-    static MethodHandle linkShort(MemorySegment function, FunctionDescriptor type) {
-        return LINKER.downcallHandle(function, type, SHORT);
+    static MethodHandle linkCritical(MemorySegment function, FunctionDescriptor type) {
+        return LINKER.downcallHandle(function, type, CRITICAL);
     }
 
     /** Returns a segment of {@code size} bytes at an address obtained from native code. */

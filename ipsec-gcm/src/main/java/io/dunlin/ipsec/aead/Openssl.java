@@ -73,10 +73,10 @@ final class Openssl implements AeadEngine {
         @Override
         public void seal(Memory memory, int from, int length, int to, Memory beside, int aadLength) {
             try {
-                SealedText.check(memory, from, length, to);
-                long base = NativeText.base(memory, isClosed);
+                EncryptionBounds.check(memory, from, length, to);
+                long base = NativeAddresses.base(memory, isClosed);
                 long tag = base + to + length;
-                long nonce = NativeText.besideAddress(beside, aadLength);
+                long nonce = NativeAddresses.parametersAddress(beside, aadLength);
                 boolean isDone = Functions.begin(sealing, nonce)
                         && Functions.update(sealing, 0, written.address(), nonce + AAD, aadLength)
                         && Functions.update(sealing, base + to, written.address(), base + from, length)
@@ -94,8 +94,8 @@ final class Openssl implements AeadEngine {
         @Override
         public boolean open(Memory memory, int at, int length, Memory beside, int aadLength) {
             try {
-                long text = NativeText.address(memory, at, length, isClosed);
-                long nonce = NativeText.besideAddress(beside, aadLength);
+                long text = NativeAddresses.address(memory, at, length, isClosed);
+                long nonce = NativeAddresses.parametersAddress(beside, aadLength);
                 boolean isReady = Functions.begin(opening, nonce)
                         && Functions.update(opening, 0, written.address(), nonce + AAD, aadLength)
                         && Functions.update(opening, text, written.address(), text, length)
@@ -103,8 +103,8 @@ final class Openssl implements AeadEngine {
                 if (!isReady) {
                     throw new IllegalStateException("OpenSSL failed to decrypt " + length + " bytes");
                 }
-                boolean isRight = Functions.finish(opening, text + length, written.address());
-                return isRight;
+                boolean isAuthentic = Functions.finish(opening, text + length, written.address());
+                return isAuthentic;
             } finally {
                 Reference.reachabilityFence(memory);
                 Reference.reachabilityFence(beside);
@@ -134,24 +134,24 @@ final class Openssl implements AeadEngine {
         private static final MethodHandle FREE =
                 LIBRARY.link("EVP_CIPHER_CTX_free", FunctionDescriptor.ofVoid(JAVA_LONG));
         /** {@code int (context, cipher, engine, key, nonce, encrypts)} */
-        private static final MethodHandle INIT = LIBRARY.linkShort(
+        private static final MethodHandle INIT = LIBRARY.linkCritical(
                 "EVP_CipherInit_ex",
                 FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_INT));
         /** {@code int (context, out, written, in, length)} */
-        private static final MethodHandle UPDATE = LIBRARY.linkShort(
+        private static final MethodHandle UPDATE = LIBRARY.linkCritical(
                 "EVP_CipherUpdate",
                 FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_INT));
         /** {@code int (context, out, written)} */
-        private static final MethodHandle FINAL = LIBRARY.linkShort(
+        private static final MethodHandle FINAL = LIBRARY.linkCritical(
                 "EVP_CipherFinal_ex", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG));
         /** {@code int (context, command, length, bytes)} */
-        private static final MethodHandle CONTROL = LIBRARY.linkShort(
+        private static final MethodHandle CONTROL = LIBRARY.linkCritical(
                 "EVP_CIPHER_CTX_ctrl", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_LONG));
 
         private static final long AES_128 = cipher("EVP_aes_128_gcm");
         private static final long AES_256 = cipher("EVP_aes_256_gcm");
 
-        private static final int AS_BEFORE = -1;
+        private static final int KEEP_DIRECTION = -1;
 
         private static long cipher(String name) {
             try {
@@ -189,7 +189,7 @@ final class Openssl implements AeadEngine {
 
         static boolean begin(long context, long nonce) {
             try {
-                return (int) INIT.invokeExact(context, 0L, 0L, 0L, nonce, AS_BEFORE) == 1;
+                return (int) INIT.invokeExact(context, 0L, 0L, 0L, nonce, KEEP_DIRECTION) == 1;
             } catch (Throwable t) {
                 throw NativeLibrary.unexpected(t);
             }

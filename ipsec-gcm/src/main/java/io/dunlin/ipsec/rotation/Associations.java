@@ -33,17 +33,17 @@ final class Associations {
 
     private final Incarnation self;
     private final long packets;
-    private final Map<KeyId, OfKey> byKey = new HashMap<>();
-    private final Deque<Ended> ended = new ArrayDeque<>();
+    private final Map<KeyId, PerKey> byKey = new HashMap<>();
+    private final Deque<Retired> retired = new ArrayDeque<>();
     private int nextSpi;
 
-    private static final class OfKey {
+    private static final class PerKey {
         final Map<Incarnation, OutboundSa> outbound = new HashMap<>();
         final Map<Incarnation, InboundSa> inbound = new HashMap<>();
         final List<SaKey> keys = new ArrayList<>();
     }
 
-    private record Ended(long nanos, List<SaKey> keys) {}
+    private record Retired(long nanos, List<SaKey> keys) {}
 
     /**
      * @param packets the maximum number of packets per association
@@ -65,13 +65,13 @@ final class Associations {
      */
     @Nullable
     OutboundSa outbound(RingKey key, Incarnation peer, Spi spi) {
-        OfKey of = byKey.computeIfAbsent(key.id(), _ -> new OfKey());
-        OutboundSa sa = of.outbound.get(peer);
-        if (sa == null && of.outbound.size() < MAX_PER_KEY) {
+        PerKey perKey = byKey.computeIfAbsent(key.id(), _ -> new PerKey());
+        OutboundSa sa = perKey.outbound.get(peer);
+        if (sa == null && perKey.outbound.size() < MAX_PER_KEY) {
             SaKey derived = key.derive(self, peer);
-            of.keys.add(derived);
+            perKey.keys.add(derived);
             sa = new OutboundSa(spi, derived, true, packets);
-            of.outbound.put(peer, sa);
+            perKey.outbound.put(peer, sa);
         }
         return sa != null && sa.spi().equals(spi) ? sa : null;
     }
@@ -79,14 +79,14 @@ final class Associations {
     /** Returns the inbound association for a key and a peer, or null if the limit is reached. */
     @Nullable
     InboundSa inbound(RingKey key, Incarnation peer) {
-        OfKey of = byKey.computeIfAbsent(key.id(), _ -> new OfKey());
-        InboundSa sa = of.inbound.get(peer);
-        if (sa == null && of.inbound.size() < MAX_PER_KEY) {
+        PerKey perKey = byKey.computeIfAbsent(key.id(), _ -> new PerKey());
+        InboundSa sa = perKey.inbound.get(peer);
+        if (sa == null && perKey.inbound.size() < MAX_PER_KEY) {
             SaKey derived = key.derive(peer, self);
-            of.keys.add(derived);
+            perKey.keys.add(derived);
             // One incarnation never needs 2^31 SPIs, so an SPI is not reissued while it is in use.
             sa = new InboundSa(new Spi(OWN | nextSpi++), derived, true, true, REPLAY_WINDOW);
-            of.inbound.put(peer, sa);
+            perKey.inbound.put(peer, sa);
         }
         return sa;
     }
@@ -140,9 +140,9 @@ final class Associations {
 
     /** Removes a key's associations. Their keys are wiped later, when no worker can still be using them. */
     void retire(KeyId key, long nowNanos) {
-        OfKey of = byKey.remove(key);
-        if (of != null) {
-            ended.add(new Ended(nowNanos, of.keys));
+        PerKey perKey = byKey.remove(key);
+        if (perKey != null) {
+            retired.add(new Retired(nowNanos, perKey.keys));
         }
     }
 
@@ -153,8 +153,8 @@ final class Associations {
 
     /** Wipes the keys that were retired at least {@code graceNanos} ago. */
     void wipe(long nowNanos, long graceNanos) {
-        while (!ended.isEmpty() && nowNanos - ended.peek().nanos() >= graceNanos) {
-            ended.remove().keys().forEach(SaKey::close);
+        while (!retired.isEmpty() && nowNanos - retired.peek().nanos() >= graceNanos) {
+            retired.remove().keys().forEach(SaKey::close);
         }
     }
 
@@ -162,10 +162,10 @@ final class Associations {
      * Retires all associations and returns the instance for this node's next incarnation, which takes over the pending
      * wipes.
      */
-    Associations anew(BootId boot, long nowNanos) {
+    Associations nextIncarnation(BootId boot, long nowNanos) {
         retireAll(nowNanos);
         var next = new Associations(new Incarnation(self.name(), boot), packets, nextSpi);
-        next.ended.addAll(ended);
+        next.retired.addAll(retired);
         return next;
     }
 }

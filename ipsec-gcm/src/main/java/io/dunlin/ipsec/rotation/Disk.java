@@ -24,9 +24,9 @@ interface Disk {
     /**
      * Returns the contents of a file, or empty if it does not exist.
      *
-     * @param most the maximum size, in bytes
+     * @param maxBytes the maximum size, in bytes
      * @throws KeyRingException if the file is larger, is not a regular file, or is accessible to users other than its
      *     owner
      */
-    Optional<byte[]> read(Path file, int most) throws IOException;
+    Optional<byte[]> read(Path file, int maxBytes) throws IOException;
 }

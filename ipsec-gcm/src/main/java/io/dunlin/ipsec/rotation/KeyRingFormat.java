@@ -25,7 +25,7 @@ final class KeyRingFormat {
     private static final int VERSION = 1;
     private static final int HEADER = MAGIC.length + 1 + Long.BYTES + 2;
     private static final int HASH = 32;
-    private static final int MAX_KEY = 2 * Long.BYTES + 1 + RingKey.LONG;
+    private static final int MAX_KEY = 2 * Long.BYTES + 1 + RingKey.AES_256_LENGTH;
     static final int MAX_LENGTH = HEADER + KeyRing.MAX_KEYS * MAX_KEY + HASH;
 
     private KeyRingFormat() {}

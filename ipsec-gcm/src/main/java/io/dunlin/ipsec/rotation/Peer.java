@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Peer {
     private final String name;
 
-    private boolean isLiving;
+    private boolean isAlive;
 
     // ---- received from the peer
 
@@ -28,7 +28,7 @@ final class Peer {
 
     private long claimantNumber;
     private long provenFrom;
-    private long theirNumber;
+    private long peerNumber;
 
     @Nullable
     private KeyId newest;
@@ -42,12 +42,12 @@ final class Peer {
     // ---- sent to the peer
 
     @Nullable
-    private Word word;
+    private Advertisement advertisement;
 
     private long number;
     private long acknowledged;
     private long confirmedFrom;
-    private long saidNanos;
+    private long sentNanos;
     private boolean isUrgent;
 
     @Nullable
@@ -56,13 +56,13 @@ final class Peer {
     // ---- the peer's entries in the association table
 
     @Nullable
-    private Incarnation tabled;
+    private Incarnation tableIncarnation;
 
     @Nullable
-    private OutboundSa sendingBy;
+    private OutboundSa outboundSa;
 
     /** The state advertised to a peer, which is repeated in every status until it changes. */
-    record Word(
+    record Advertisement(
             @Nullable BootId to,
             boolean wantsRotation,
             @Nullable KeyId newest,
@@ -90,12 +90,12 @@ final class Peer {
     }
 
     /** Returns whether the peer is alive and has sent a status. A rotation waits only for such peers. */
-    boolean counts() {
-        return isLiving && incarnation != null;
+    boolean isParticipating() {
+        return isAlive && incarnation != null;
     }
 
-    boolean isLiving() {
-        return isLiving;
+    boolean isAlive() {
+        return isAlive;
     }
 
     @Nullable
@@ -107,18 +107,18 @@ final class Peer {
         return wantsRotation;
     }
 
-    void setLiving(boolean living) {
-        if (living && !isLiving) {
-            needConfirmation();
+    void setAlive(boolean alive) {
+        if (alive && !isAlive) {
+            requireConfirmation();
         }
-        isLiving = living;
+        isAlive = alive;
     }
 
     /**
      * Suspends traffic to the peer until it acknowledges a new status, confirming that its offers are still valid. Used
      * after either side was unreachable or paused.
      */
-    void needConfirmation() {
+    void requireConfirmation() {
         confirmedFrom = ++number;
         isUrgent = true;
     }
@@ -133,17 +133,17 @@ final class Peer {
      * Applies a received status. Returns false if it is outdated, or comes from an unverified incarnation, which then
      * becomes the {@link #claimant}.
      */
-    boolean take(Status status, BootId ownBoot) {
+    boolean apply(Status status, BootId ownBoot) {
         if (incarnation == null || isProven(status, ownBoot)) {
-            meet(status.from());
+            adoptIncarnation(status.from());
         } else if (!incarnation.boot().equals(status.from())) {
             claim(status.from());
             claimantNumber = status.number();
             return false;
-        } else if (status.number() < theirNumber) {
+        } else if (status.number() < peerNumber) {
             return false;
         }
-        theirNumber = status.number();
+        peerNumber = status.number();
         newest = status.newest();
         wantsRotation = status.wantsRotation();
         if (ownBoot.equals(status.to())) {
@@ -155,10 +155,10 @@ final class Peer {
         return true;
     }
 
-    private void meet(BootId boot) {
+    private void adoptIncarnation(BootId boot) {
         incarnation = new Incarnation(name, boot);
         claimant = null;
-        forgetPair();
+        resetNegotiation();
     }
 
     private void claim(BootId boot) {
@@ -190,12 +190,12 @@ final class Peer {
     }
 
     /** Discards the negotiated state, because one of the two nodes has a new incarnation. */
-    void forgetPair() {
+    void resetNegotiation() {
         offers = List.of();
         sendsBy = null;
         chosen = null;
-        word = null;
-        needConfirmation();
+        advertisement = null;
+        requireConfirmation();
     }
 
     @Nullable
@@ -209,7 +209,7 @@ final class Peer {
     }
 
     /** Returns whether the peer may still send with a key that was offered to it. */
-    boolean maySendBy(KeyId key) {
+    boolean maySendWith(KeyId key) {
         return sendsBy == null || !sendsBy.isAfter(key);
     }
 
@@ -244,7 +244,7 @@ final class Peer {
      * Returns whether the peer acknowledges a status that this incarnation has not sent yet, which means that this
      * machine was restored from a snapshot.
      */
-    boolean remembersMore(Status status, BootId ownBoot) {
+    boolean acknowledgesUnsentStatus(Status status, BootId ownBoot) {
         return incarnation != null
                 && incarnation.boot().equals(status.from())
                 && ownBoot.equals(status.to())
@@ -252,13 +252,13 @@ final class Peer {
     }
 
     /** Schedules a status that the peer must acknowledge, even though nothing has changed. */
-    void ask() {
+    void requestAck() {
         number++;
         isUrgent = true;
     }
 
     /** Schedules the reply that the peer requested. */
-    void needAnswer() {
+    void scheduleReply() {
         isUrgent = true;
     }
 
@@ -266,19 +266,19 @@ final class Peer {
      * Records the peer's incarnation and outbound association, and returns whether either changed, so that the table
      * must be rebuilt.
      */
-    boolean setTabled(@Nullable OutboundSa by) {
-        boolean isNew = !Objects.equals(incarnation, tabled) || by != sendingBy;
-        tabled = incarnation;
-        sendingBy = by;
+    boolean updateTableEntry(@Nullable OutboundSa by) {
+        boolean isNew = !Objects.equals(incarnation, tableIncarnation) || by != outboundSa;
+        tableIncarnation = incarnation;
+        outboundSa = by;
         return isNew;
     }
 
     /** Sets the advertised state and returns whether it changed. */
-    boolean setWord(Word next) {
-        if (next.equals(word)) {
+    boolean setAdvertisement(Advertisement next) {
+        if (next.equals(advertisement)) {
             return false;
         }
-        word = next;
+        advertisement = next;
         number++;
         isUrgent = true;
         return true;
@@ -286,21 +286,21 @@ final class Peer {
 
     /** Returns whether a status must be sent or retransmitted. */
     boolean isDue(long nowNanos, long retryNanos) {
-        return isUrgent || acknowledged < number && nowNanos - saidNanos >= retryNanos;
+        return isUrgent || acknowledged < number && nowNanos - sentNanos >= retryNanos;
     }
 
-    Status say(BootId ownBoot, Word said, long nowNanos) {
-        saidNanos = nowNanos;
+    Status nextStatus(BootId ownBoot, Advertisement advertisement, long nowNanos) {
+        sentNanos = nowNanos;
         isUrgent = false;
         return new Status(
                 ownBoot,
-                said.to(),
+                advertisement.to(),
                 number,
-                theirNumber,
+                peerNumber,
                 acknowledged < number,
-                said.wantsRotation(),
-                said.newest(),
-                said.sendsBy(),
-                said.offers());
+                advertisement.wantsRotation(),
+                advertisement.newest(),
+                advertisement.sendsBy(),
+                advertisement.offers());
     }
 }

@@ -20,18 +20,18 @@ final class Peers implements Iterable<Peer> {
      * The highest status number sent to any forgotten peer. New entries continue from it, because a returning peer
      * remembers the old numbers.
      */
-    private long numbers;
+    private long highestForgottenNumber;
 
     /** Marks the named peers as alive and all others as not alive. */
-    void setLiving(Set<String> names) {
-        names.forEach(name -> byName.computeIfAbsent(name, each -> new Peer(each, numbers)));
-        byName.values().forEach(peer -> peer.setLiving(names.contains(peer.name())));
+    void setAlive(Set<String> names) {
+        names.forEach(name -> byName.computeIfAbsent(name, each -> new Peer(each, highestForgottenNumber)));
+        byName.values().forEach(peer -> peer.setAlive(names.contains(peer.name())));
     }
 
     void forget(String name) {
         Peer forgotten = byName.remove(name);
         if (forgotten != null) {
-            numbers = Math.max(numbers, forgotten.number());
+            highestForgottenNumber = Math.max(highestForgottenNumber, forgotten.number());
         }
     }
 
@@ -55,18 +55,18 @@ final class Peers implements Iterable<Peer> {
     }
 
     /** Returns the peers that a rotation waits for. */
-    private Collection<Peer> counted() {
-        return byName.values().stream().filter(Peer::counts).toList();
+    private Collection<Peer> participating() {
+        return byName.values().stream().filter(Peer::isParticipating).toList();
     }
 
-    /** Returns whether every live peer has sent a status, so that {@link #areHeardUpTo} covers all of them. */
-    boolean haveAllSpoken() {
-        return byName.values().stream().allMatch(peer -> !peer.isLiving() || peer.counts());
+    /** Returns whether every live peer has sent a status, so that {@link #areInSyncWith} covers all of them. */
+    boolean haveAllReported() {
+        return byName.values().stream().allMatch(peer -> !peer.isAlive() || peer.isParticipating());
     }
 
     /** Returns whether all participating peers have a confirmed status and none has a newer key than the ring. */
-    boolean areHeardUpTo(KeyRing ring) {
-        return counted().stream().allMatch(peer -> peer.isConfirmed() && !ring.isBehind(peer.newest()));
+    boolean areInSyncWith(KeyRing ring) {
+        return participating().stream().allMatch(peer -> peer.isConfirmed() && !ring.isBehind(peer.newest()));
     }
 
     /**
@@ -74,7 +74,7 @@ final class Peers implements Iterable<Peer> {
      * satisfied.
      */
     boolean wantRotation(KeyRing ring) {
-        return counted().stream()
+        return participating().stream()
                 .anyMatch(peer -> peer.wantsRotation()
                         && peer.newest() != null
                         && peer.newest().equals(ring.newest()));
@@ -82,21 +82,23 @@ final class Peers implements Iterable<Peer> {
 
     /** Returns a random participating peer, or empty if there is none. */
     Optional<Peer> random(RandomGenerator random) {
-        List<Peer> all = List.copyOf(counted());
+        List<Peer> all = List.copyOf(participating());
         return all.isEmpty() ? Optional.empty() : Optional.of(all.get(random.nextInt(all.size())));
     }
 
     boolean allOffer(KeyId key) {
-        return counted().stream().allMatch(peer -> peer.offered(key) != null);
+        return participating().stream().allMatch(peer -> peer.offered(key) != null);
     }
 
-    boolean maySendBy(KeyId key) {
-        return counted().stream().anyMatch(peer -> peer.maySendBy(key));
+    boolean maySendWith(KeyId key) {
+        return participating().stream().anyMatch(peer -> peer.maySendWith(key));
     }
 
     /** Returns the peers that have a newer key than the ring. */
     List<Peer> aheadOf(KeyRing ring) {
-        return counted().stream().filter(peer -> ring.isBehind(peer.newest())).toList();
+        return participating().stream()
+                .filter(peer -> ring.isBehind(peer.newest()))
+                .toList();
     }
 
     /**
@@ -110,7 +112,7 @@ final class Peers implements Iterable<Peer> {
         }
         boolean isOffered = allOffer(newest);
         var names = new ArrayList<String>();
-        for (Peer peer : counted()) {
+        for (Peer peer : participating()) {
             if (isOffered ? !ring.isSettled() && !peer.sendsBy(newest) : peer.offered(newest) == null) {
                 names.add(peer.name());
             }

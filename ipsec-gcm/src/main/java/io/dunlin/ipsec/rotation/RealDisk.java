@@ -58,7 +58,7 @@ final class RealDisk implements Disk {
     }
 
     @Override
-    public Optional<byte[]> read(Path file, int most) throws IOException {
+    public Optional<byte[]> read(Path file, int maxBytes) throws IOException {
         PosixFileAttributes attributes;
         try {
             attributes = Files.readAttributes(file, PosixFileAttributes.class, NOFOLLOW_LINKS);
@@ -74,9 +74,9 @@ final class RealDisk implements Disk {
                             + ", expected rw-------: other users may have read the keys. Delete the file, and the cluster generates new keys");
         }
         try (var in = Files.newInputStream(file, READ, NOFOLLOW_LINKS)) {
-            byte[] content = in.readNBytes(most + 1);
-            if (content.length > most) {
-                throw new KeyRingException("longer than the maximum key ring size of " + most + " bytes");
+            byte[] content = in.readNBytes(maxBytes + 1);
+            if (content.length > maxBytes) {
+                throw new KeyRingException("longer than the maximum key ring size of " + maxBytes + " bytes");
             }
             return Optional.of(content);
         }

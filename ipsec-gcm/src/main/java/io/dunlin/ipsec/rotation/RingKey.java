@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
  * is stored off-heap and wiped on close.
  */
 public final class RingKey implements AutoCloseable {
-    static final int SHORT = 16;
-    static final int LONG = 32;
+    static final int AES_128_LENGTH = 16;
+    static final int AES_256_LENGTH = 32;
 
     private final KeyId id;
     private final Arena arena = Arena.ofShared();
@@ -42,13 +42,13 @@ public final class RingKey implements AutoCloseable {
     }
 
     static void checkLength(int length) {
-        if (!isLength(length)) {
+        if (!isValidLength(length)) {
             throw new IllegalArgumentException("a ring key of " + length + " bytes: expected 16 or 32");
         }
     }
 
-    static boolean isLength(int length) {
-        return length == SHORT || length == LONG;
+    static boolean isValidLength(int length) {
+        return length == AES_128_LENGTH || length == AES_256_LENGTH;
     }
 
     public KeyId id() {

@@ -39,7 +39,7 @@ public final class Rotation implements AutoCloseable {
      * The maximum number of messages per tick, not counting replies. It keeps socket buffers from overflowing when all
      * nodes of a large cluster announce a change at once.
      */
-    private static final int BURST = 256;
+    private static final int MAX_MESSAGES_PER_TICK = 256;
 
     private final RotationConfig config;
     private final LeaderRule rule;
@@ -48,22 +48,22 @@ public final class Rotation implements AutoCloseable {
     private final String name;
 
     private final Peers peers = new Peers();
-    private final Map<KeyId, Long> quietSince = new HashMap<>();
+    private final Map<KeyId, Long> unusedSince = new HashMap<>();
     private List<Member> members = List.of();
     private KeyRing ring;
     private Associations associations;
-    private final Set<Peer> heard = new LinkedHashSet<>();
+    private final Set<Peer> pendingPeers = new LinkedHashSet<>();
     private AssociationTable table = AssociationTable.EMPTY;
-    private boolean isTableOld;
+    private boolean isTableStale;
 
     /**
      * Whether the state advertised to all peers must be recomputed. A status from one peer affects only what is
      * advertised to that peer.
      */
-    private boolean areWordsOld;
+    private boolean areAdvertisementsStale;
 
     private boolean isSetBack;
-    private long askedNanos;
+    private long lastPollNanos;
 
     /** Whether the member list is believed to be complete. */
     private boolean areAllKnown;
@@ -73,7 +73,7 @@ public final class Rotation implements AutoCloseable {
     private long leadsFromNanos;
     private boolean isFetching;
     private long fetchedNanos;
-    private boolean isAskedFor;
+    private boolean isRotationRequested;
     private boolean wantsRotation;
     private long malformed;
 
@@ -112,9 +112,9 @@ public final class Rotation implements AutoCloseable {
                 names.add(member.name());
             }
         }
-        peers.setLiving(names);
-        areWordsOld = true;
-        isTableOld = true;
+        peers.setAlive(names);
+        areAdvertisementsStale = true;
+        isTableStale = true;
         publish();
     }
 
@@ -132,14 +132,14 @@ public final class Rotation implements AutoCloseable {
      */
     public void forget(String peer) {
         peers.forget(peer);
-        heard.removeIf(each -> each.name().equals(peer));
-        isTableOld = true;
+        pendingPeers.removeIf(each -> each.name().equals(peer));
+        isTableStale = true;
         publish();
     }
 
     /** Requests a key rotation as soon as possible, whichever node is the leader. */
     public void rotate() {
-        isAskedFor = true;
+        isRotationRequested = true;
     }
 
     /**
@@ -148,14 +148,14 @@ public final class Rotation implements AutoCloseable {
      * any further packet.
      */
     public void beginAnew(BootId boot, long nowNanos) {
-        associations = associations.anew(boot, nowNanos);
+        associations = associations.nextIncarnation(boot, nowNanos);
         leadsFromNanos = nowNanos + config.grace().toNanos();
-        peers.forEach(Peer::forgetPair);
-        isTableOld = true;
+        peers.forEach(Peer::resetNegotiation);
+        isTableStale = true;
         isSetBack = false;
         refreshAll();
         publish();
-        sayWhatIsDue(nowNanos);
+        sendDueStatuses(nowNanos);
     }
 
     /**
@@ -170,8 +170,8 @@ public final class Rotation implements AutoCloseable {
         }
         try {
             switch (RotationCodec.decode(message)) {
-                case Status status -> take(peer, status);
-                case Fetch() -> grant(peer);
+                case Status status -> applyStatus(peer, status);
+                case Fetch() -> sendNewestKey(peer);
                 case Grant(RingKey key, long due) -> install(key, due, nowNanos);
             }
         } catch (MalformedMessageException e) {
@@ -181,40 +181,40 @@ public final class Rotation implements AutoCloseable {
 
     /** Acts on the messages received since the last call, and sends replies. */
     public void settle(long nowNanos) {
-        if (heard.isEmpty()) {
+        if (pendingPeers.isEmpty()) {
             return;
         }
         fetch(nowNanos);
-        heard.forEach(this::refresh);
+        pendingPeers.forEach(this::refresh);
         publish();
-        for (Peer peer : heard) {
+        for (Peer peer : pendingPeers) {
             if (peer.isDue(nowNanos, Long.MAX_VALUE)) {
-                say(peer, refresh(peer), nowNanos);
+                sendStatus(peer, refresh(peer), nowNanos);
             }
         }
-        heard.clear();
+        pendingPeers.clear();
     }
 
     /** Performs periodic work. Call this a few times per second, and after a pause before sending any packet. */
     public void tick(long nowNanos, long wallMillis) {
-        watchOwnPauses(nowNanos);
-        watchDue(wallMillis);
-        if (isLeader() && isToTurn(nowNanos, wallMillis)) {
+        detectPause(nowNanos);
+        capDueTime(wallMillis);
+        if (isLeader() && shouldRotate(nowNanos, wallMillis)) {
             propose(wallMillis, nowNanos);
         }
         fetch(nowNanos);
         promote();
         retire(nowNanos);
         associations.wipe(nowNanos, config.grace().toNanos());
-        boolean wanted = isAskedFor || isNearlyUsedUp();
-        areWordsOld |= wanted != wantsRotation;
+        boolean wanted = isRotationRequested || isNearlyExhausted();
+        areAdvertisementsStale |= wanted != wantsRotation;
         wantsRotation = wanted;
-        askOne(nowNanos);
-        if (areWordsOld) { // refreshing a thousand peers on every tick would dominate a node's CPU time
+        pollRandomPeer(nowNanos);
+        if (areAdvertisementsStale) { // refreshing a thousand peers on every tick would dominate a node's CPU time
             refreshAll();
         }
         publish();
-        sayWhatIsDue(nowNanos);
+        sendDueStatuses(nowNanos);
     }
 
     // ------------------------------------------------------------------ queries
@@ -268,12 +268,12 @@ public final class Rotation implements AutoCloseable {
      * Returns whether to generate a new key. Always false while a rotation is in progress, or if this node may have
      * missed a newer key.
      */
-    private boolean isToTurn(long nowNanos, long wallMillis) {
-        boolean isFirst = ring.isEmpty() && areAllKnown && peers.haveAllSpoken();
+    private boolean shouldRotate(long nowNanos, long wallMillis) {
+        boolean isFirst = ring.isEmpty() && areAllKnown && peers.haveAllReported();
         if (nowNanos - leadsFromNanos < 0 && !isFirst || !ring.isEmpty() && !ring.isSettled()) {
             return false;
         }
-        if (!peers.areHeardUpTo(ring)) {
+        if (!peers.areInSyncWith(ring)) {
             return false;
         }
         boolean isWanted = wantsRotation || peers.wantRotation(ring);
@@ -296,12 +296,12 @@ public final class Rotation implements AutoCloseable {
             return;
         }
         change(ring.with(key, due));
-        isAskedFor = false;
+        isRotationRequested = false;
         wantsRotation = false;
         isFetching = false;
         refreshAll();
         publish();
-        sayWhatIsDue(nowNanos);
+        sendDueStatuses(nowNanos);
     }
 
     private void promote() {
@@ -323,11 +323,11 @@ public final class Rotation implements AutoCloseable {
             if (current == null || !current.isAfter(key.id())) {
                 return;
             }
-            if (peers.maySendBy(key.id())) {
-                quietSince.remove(key.id());
-            } else if (nowNanos - quietSince.computeIfAbsent(key.id(), _ -> nowNanos)
+            if (peers.maySendWith(key.id())) {
+                unusedSince.remove(key.id());
+            } else if (nowNanos - unusedSince.computeIfAbsent(key.id(), _ -> nowNanos)
                     >= config.grace().toNanos()) {
-                quietSince.remove(key.id());
+                unusedSince.remove(key.id());
                 associations.retire(key.id(), nowNanos);
                 change(ring.retire(key.id()));
             }
@@ -336,21 +336,20 @@ public final class Rotation implements AutoCloseable {
 
     private void change(KeyRing next) {
         ring = next;
-        areWordsOld = true;
-        isTableOld = true;
+        areAdvertisementsStale = true;
+        isTableStale = true;
         outlet.store(ring);
     }
 
     // ------------------------------------------------------------------ clocks and counters
 
-    private void watchOwnPauses(long nowNanos) {
-        boolean stoodStill =
-                isStarted && nowNanos - tickedNanos > config.pause().toNanos();
-        if (stoodStill) {
-            peers.forEach(Peer::needConfirmation);
-            areWordsOld = true;
+    private void detectPause(long nowNanos) {
+        boolean wasPaused = isStarted && nowNanos - tickedNanos > config.pause().toNanos();
+        if (wasPaused) {
+            peers.forEach(Peer::requireConfirmation);
+            areAdvertisementsStale = true;
         }
-        if (stoodStill || !isStarted) {
+        if (wasPaused || !isStarted) {
             leadsFromNanos = nowNanos + config.grace().toNanos();
         }
         isStarted = true;
@@ -358,7 +357,7 @@ public final class Rotation implements AutoCloseable {
     }
 
     /** Caps the due time, so that a time set by a faulty clock cannot postpone rotation for years. */
-    private void watchDue(long wallMillis) {
+    private void capDueTime(long wallMillis) {
         long latest = wallMillis + config.interval().toMillis();
         if (!ring.isEmpty() && ring.dueMillis() > latest) {
             change(ring.withDue(latest));
@@ -366,14 +365,14 @@ public final class Rotation implements AutoCloseable {
     }
 
     /** Periodically polls a random peer, whose reply reveals whether this node was restored from a snapshot. */
-    private void askOne(long nowNanos) {
-        if (nowNanos - askedNanos >= config.grace().toNanos()) {
-            askedNanos = nowNanos;
-            peers.random(random).ifPresent(Peer::ask);
+    private void pollRandomPeer(long nowNanos) {
+        if (nowNanos - lastPollNanos >= config.grace().toNanos()) {
+            lastPollNanos = nowNanos;
+            peers.random(random).ifPresent(Peer::requestAck);
         }
     }
 
-    private boolean isNearlyUsedUp() {
+    private boolean isNearlyExhausted() {
         for (OutboundSa sa : table.outbound().values()) {
             if (sa.used() >= config.packetLimit()) {
                 return true;
@@ -384,18 +383,18 @@ public final class Rotation implements AutoCloseable {
 
     // ------------------------------------------------------------------ messages
 
-    private void take(Peer peer, Status status) {
+    private void applyStatus(Peer peer, Status status) {
         BootId own = associations.self().boot();
-        isSetBack |= peer.remembersMore(status, own);
-        boolean isTaken = peer.take(status, own);
+        isSetBack |= peer.acknowledgesUnsentStatus(status, own);
+        boolean isTaken = peer.apply(status, own);
         BootId claimant = peer.claimant();
         if (!isTaken && claimant != null && claimant.equals(status.from())) {
             outlet.send(peer.name(), RotationCodec.encode(peer.challenge(own, claimant)));
         } else if (isTaken || status.answer()) {
             if (status.answer()) { // reply even to an outdated status, so that a restored peer detects the rollback
-                peer.needAnswer();
+                peer.scheduleReply();
             }
-            heard.add(peer);
+            pendingPeers.add(peer);
         }
     }
 
@@ -411,57 +410,58 @@ public final class Rotation implements AutoCloseable {
         if (!ahead.isEmpty()) {
             isFetching = true;
             fetchedNanos = nowNanos;
-            Peer asked = ahead.get(random.nextInt(ahead.size()));
-            outlet.send(asked.name(), RotationCodec.encode(new Fetch()));
+            Peer source = ahead.get(random.nextInt(ahead.size()));
+            outlet.send(source.name(), RotationCodec.encode(new Fetch()));
         }
     }
 
-    private void grant(Peer peer) {
+    private void sendNewestKey(Peer peer) {
         if (!ring.isEmpty()) {
             outlet.send(peer.name(), RotationCodec.encode(new Grant(ring.keys().getLast(), ring.dueMillis())));
         }
     }
 
     private void refreshAll() {
-        areWordsOld = false;
+        areAdvertisementsStale = false;
         peers.forEach(this::refresh);
     }
 
-    private Peer.Word refresh(Peer peer) {
+    private Peer.Advertisement refresh(Peer peer) {
         Incarnation incarnation = peer.incarnation();
-        var word = new Peer.Word(
+        var advertisement = new Peer.Advertisement(
                 incarnation == null ? null : incarnation.boot(),
                 wantsRotation,
                 ring.newest(),
                 peer.choose(ring),
                 incarnation == null ? List.of() : associations.offers(ring, incarnation));
-        peer.setWord(word);
-        isTableOld |= peer.setTabled(associations.chosen(ring, peer));
-        return word;
+        peer.setAdvertisement(advertisement);
+        isTableStale |= peer.updateTableEntry(associations.chosen(ring, peer));
+        return advertisement;
     }
 
     /** Sends a status to each live peer that has not acknowledged the latest one. Dead peers are skipped. */
-    private void sayWhatIsDue(long nowNanos) {
+    private void sendDueStatuses(long nowNanos) {
         long retry = config.retry().toNanos();
-        int left = BURST;
+        int left = MAX_MESSAGES_PER_TICK;
         for (Peer peer : peers.after(name)) {
-            if (left > 0 && peer.isLiving() && peer.isDue(nowNanos, retry)) {
-                say(peer, refresh(peer), nowNanos);
+            if (left > 0 && peer.isAlive() && peer.isDue(nowNanos, retry)) {
+                sendStatus(peer, refresh(peer), nowNanos);
                 left--;
             }
         }
     }
 
-    private void say(Peer peer, Peer.Word word, long nowNanos) {
+    private void sendStatus(Peer peer, Peer.Advertisement advertisement, long nowNanos) {
         outlet.send(
-                peer.name(), RotationCodec.encode(peer.say(associations.self().boot(), word, nowNanos)));
+                peer.name(),
+                RotationCodec.encode(peer.nextStatus(associations.self().boot(), advertisement, nowNanos)));
     }
 
     private void publish() {
-        if (!isTableOld) {
+        if (!isTableStale) {
             return;
         }
-        isTableOld = false;
+        isTableStale = false;
         AssociationTable next = associations.table(ring, peers);
         if (!next.equals(table)) {
             table = next;

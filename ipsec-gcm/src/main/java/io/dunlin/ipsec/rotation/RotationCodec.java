@@ -168,7 +168,7 @@ final class RotationCodec {
         long due = in.getLong();
         KeyId id = readKeyId(in);
         int length = in.get();
-        if (!RingKey.isLength(length) || in.remaining() != length) {
+        if (!RingKey.isValidLength(length) || in.remaining() != length) {
             throw new MalformedMessageException(
                     "invalid key length " + length + " with remaining message length " + in.remaining());
         }

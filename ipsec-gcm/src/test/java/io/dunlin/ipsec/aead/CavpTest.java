@@ -41,7 +41,7 @@ class CavpTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void computesWhatNistSays(Case each) {
+    void matchesTheNistVectors(Case each) {
         List<Map<String, String>> vectors = read(each.file);
         assertThat(vectors).hasSizeGreaterThan(150);
         int refused = 0;

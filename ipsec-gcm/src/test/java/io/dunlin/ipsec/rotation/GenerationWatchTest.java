@@ -12,7 +12,7 @@ class GenerationWatchTest {
     private final GenerationWatch watch = new GenerationWatch(Duration.ofSeconds(5));
 
     @Test
-    void isQuietWhileBothClocksGoOn() {
+    void detectsNothingWhileTheClocksAgree() {
         for (long second = -10; second < 10_000; second += 7) {
             assertThat(watch.isSetBack(second * SECOND, WALL + second * 1000 + second % 3, 4))
                     .isFalse();
@@ -20,7 +20,7 @@ class GenerationWatchTest {
     }
 
     @Test
-    void seesAClockThatJumpedEitherWayOnce() {
+    void reportsAClockJumpInEitherDirectionOnce() {
         assertThat(watch.isSetBack(0, WALL, 0)).isFalse();
         assertThat(watch.isSetBack(SECOND, WALL + 7_000, 0)).isTrue();
         assertThat(watch.isSetBack(2 * SECOND, WALL + 8_000, 0)).isFalse();
@@ -29,7 +29,7 @@ class GenerationWatchTest {
     }
 
     @Test
-    void seesAnotherGeneration() {
+    void detectsAGenerationChange() {
         assertThat(watch.isSetBack(0, WALL, 0)).isFalse();
         assertThat(watch.isSetBack(SECOND, WALL + 1_000, 1)).isTrue();
         assertThat(watch.isSetBack(2 * SECOND, WALL + 2_000, 1)).isFalse();

@@ -98,7 +98,7 @@ class KeyRingFileTest {
     }
 
     @Test
-    void refusesWhatIsNoPlainFile() throws IOException {
+    void rejectsNonRegularFiles() throws IOException {
         Path path = directory.resolve("ring");
         new KeyRingFile(directory.resolve("elsewhere")).write(ring(1));
         Files.createSymbolicLink(path, directory.resolve("elsewhere"));

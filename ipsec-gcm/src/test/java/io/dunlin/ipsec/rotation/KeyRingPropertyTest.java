@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Compares a key ring with a simple model: a sorted set of IDs and the current ID. */
 class KeyRingPropertyTest {
     @Property(tries = 300)
-    void equalsASortedSetWithOneMark(
+    void matchesASortedSetWithACurrentKey(
             @ForAll @Size(max = 60) List<@IntRange(max = 2) Integer> steps,
             @ForAll @LongRange(min = 1, max = 1_000_000) long seed) {
         var random = new SplittableRandom(seed);
@@ -88,7 +88,7 @@ class KeyRingPropertyTest {
     }
 
     @Test
-    void saysNothingOfItsKeys() {
+    void toStringRevealsNoKeyMaterial() {
         byte[] secret = "correct horse ba".getBytes(US_ASCII);
         KeyRing ring = KeyRing.EMPTY.with(new RingKey(new KeyId(1, 2), secret.clone()), 0);
         assertThat(ring.toString()).isEqualTo("key ring [1-0000000000000002] current 1-0000000000000002");
@@ -97,7 +97,7 @@ class KeyRingPropertyTest {
     }
 
     @Test
-    void wipesTheArrayThatAKeyIsMadeOf() {
+    void wipesTheSourceArrayOfAKey() {
         byte[] secret = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16};
         new RingKey(new KeyId(1, 2), secret).close();
         assertThat(secret).containsOnly(0);

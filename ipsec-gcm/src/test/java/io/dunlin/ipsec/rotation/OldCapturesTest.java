@@ -25,7 +25,7 @@ class OldCapturesTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private final AeadEngine engine = AeadEngines.find(() -> 0).named("jdk");
-    private final Hall hall = new Hall();
+    private final TestCluster hall = new TestCluster();
 
     /** All incarnations, past and present. Names and boot IDs are not secret, so the attacker knows them all. */
     private final List<Incarnation> everSeen = new ArrayList<>();
@@ -36,14 +36,14 @@ class OldCapturesTest {
         hall.wallMillis++;
         everSeen.add(hall.start("b").incarnation());
         everSeen.add(hall.start("c").incarnation());
-        hall.pass(MINUTE);
+        hall.advance(MINUTE);
     }
 
     /** Returns packets captured now between all pairs of nodes. */
     private List<byte[]> capture() {
         var packets = new ArrayList<byte[]>();
-        for (Hall.Station from : hall.stations.values()) {
-            for (String to : hall.stations.keySet()) {
+        for (TestCluster.TestNode from : hall.nodes.values()) {
+            for (String to : hall.nodes.keySet()) {
                 from.traffic.seal(to, 7).ifPresent(packets::add);
             }
         }
@@ -52,19 +52,19 @@ class OldCapturesTest {
     }
 
     private void turn() {
-        long epoch = hall.station("a").epoch();
-        hall.station("a").rotation.rotate();
-        hall.pass(MINUTE);
-        assertThat(hall.station("a").epoch()).isEqualTo(epoch + 1);
-        assertThat(hall.station("a").ring().isSettled()).isTrue();
+        long epoch = hall.node("a").epoch();
+        hall.node("a").rotation.rotate();
+        hall.advance(MINUTE);
+        assertThat(hall.node("a").epoch()).isEqualTo(epoch + 1);
+        assertThat(hall.node("a").ring().isSettled()).isTrue();
     }
 
     /** Restarts a node with an empty disk under the same name. */
-    private Hall.Station wipe(String name) {
+    private TestCluster.TestNode wipe(String name) {
         hall.stop(name);
-        Hall.Station again = hall.start(name);
+        TestCluster.TestNode again = hall.start(name);
         everSeen.add(again.incarnation());
-        hall.pass(MINUTE);
+        hall.advance(MINUTE);
         assertThat(again.epoch()).isPositive();
         return again;
     }
@@ -103,7 +103,7 @@ class OldCapturesTest {
     void aNodeThatWasWipedAndCameBackHasNoKeyThatOpensWhatWasRecordedBeforeTheLastTurn() {
         List<byte[]> old = capture();
         turn();
-        Hall.Station wiped = wipe("c");
+        TestCluster.TestNode wiped = wipe("c");
         assertThat(readable(old, wiped.ring().keys())).isZero();
         for (byte[] packet : old) {
             assertThat(wiped.traffic.open(packet)).isEmpty();
@@ -114,10 +114,10 @@ class OldCapturesTest {
     @Test
     void noNodeKeepsARetiredKey() {
         List<byte[]> old = capture();
-        byte[] retired = hall.station("a").ring().keys().getFirst().copy();
-        assertThat(latin(hall.station("a").disk)).contains(latin(retired));
+        byte[] retired = hall.node("a").ring().keys().getFirst().copy();
+        assertThat(latin(hall.node("a").disk)).contains(latin(retired));
         turn();
-        for (Hall.Station station : hall.stations.values()) {
+        for (TestCluster.TestNode station : hall.nodes.values()) {
             assertThat(readable(old, station.ring().keys())).as(station.name).isZero();
             assertThat(latin(station.disk)).as(station.name).doesNotContain(latin(retired));
         }
@@ -127,7 +127,7 @@ class OldCapturesTest {
     @Test
     void theKeyInUseOpensAllThatWasRecordedSinceItWasMade() {
         List<byte[]> recent = capture();
-        Hall.Station wiped = wipe("c");
+        TestCluster.TestNode wiped = wipe("c");
         assertThat(readable(recent, wiped.ring().keys())).isEqualTo(recent.size());
     }
 

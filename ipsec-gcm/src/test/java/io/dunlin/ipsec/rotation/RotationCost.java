@@ -29,7 +29,7 @@ final class RotationCost {
     private final List<Node> nodes = new ArrayList<>();
 
     /** The cost for one node. */
-    record Share(long sent, long bytes, int mostWaiting, long workNanos, long switchedNanos, int published) {}
+    record NodeCost(long sent, long bytes, int maxQueued, long workNanos, long switchedNanos, int published) {}
 
     RotationCost(long seed, int size) {
         random = new SplittableRandom(seed);
@@ -55,12 +55,12 @@ final class RotationCost {
     }
 
     /** Runs one rotation until the old key is retired everywhere, and returns the cost per node, the leader's first. */
-    List<Share> turn() {
+    List<NodeCost> rotate() {
         nodes.forEach(Node::beginCount);
         long start = time.now();
         nodes.getLast().rotation.rotate();
         time.pass(RotationConfig.DEFAULT.grace().plusSeconds(30).toNanos());
-        var shares = new ArrayList<Share>();
+        var shares = new ArrayList<NodeCost>();
         for (Node node : nodes) {
             if (!node.isSettledAt(2)) {
                 throw new AssertionError(node.rotation.ring() + " waits for " + node.rotation.waitingFor());
@@ -83,7 +83,7 @@ final class RotationCost {
         private final Queue<Runnable> inbox = new ArrayDeque<>();
         private long sent;
         private long bytes;
-        private int mostWaiting;
+        private int maxQueued;
         private long workNanos;
         private long switchedAt;
         private int published;
@@ -109,14 +109,14 @@ final class RotationCost {
         void beginCount() {
             sent = 0;
             bytes = 0;
-            mostWaiting = 0;
+            maxQueued = 0;
             workNanos = 0;
             published = 0;
             before = rotation.ring().current();
         }
 
-        Share share(long start) {
-            return new Share(sent, bytes, mostWaiting, workNanos, switchedAt - start, published);
+        NodeCost share(long start) {
+            return new NodeCost(sent, bytes, maxQueued, workNanos, switchedAt - start, published);
         }
 
         void tick() {
@@ -126,7 +126,7 @@ final class RotationCost {
 
         private void arrived(String from, byte[] message) {
             inbox.add(() -> rotation.receive(from, message, time.now()));
-            mostWaiting = Math.max(mostWaiting, inbox.size());
+            maxQueued = Math.max(maxQueued, inbox.size());
             if (inbox.size() == 1) {
                 handle(this::takeAll);
             }

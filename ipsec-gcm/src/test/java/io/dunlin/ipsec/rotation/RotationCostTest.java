@@ -2,7 +2,7 @@ package io.dunlin.ipsec.rotation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.ipsec.rotation.RotationCost.Share;
+import io.dunlin.ipsec.rotation.RotationCost.NodeCost;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -31,31 +31,31 @@ class RotationCostTest {
     private static void measure(int nodes) {
         var cost = new RotationCost(1, nodes);
         cost.begin();
-        List<Share> shares = cost.turn();
+        List<NodeCost> shares = cost.rotate();
         cost.close();
         String figures =
                 "%d nodes: messages %d, bytes %d, waiting %d, work %.1f ms, switched after %.2f s, tables %d (the most of each)"
                         .formatted(
                                 nodes,
-                                most(shares, Share::sent),
-                                most(shares, Share::bytes),
-                                most(shares, Share::mostWaiting),
-                                most(shares, Share::workNanos) / 1e6,
-                                most(shares, Share::switchedNanos) / 1e9,
-                                most(shares, Share::published));
+                                most(shares, NodeCost::sent),
+                                most(shares, NodeCost::bytes),
+                                most(shares, NodeCost::maxQueued),
+                                most(shares, NodeCost::workNanos) / 1e6,
+                                most(shares, NodeCost::switchedNanos) / 1e9,
+                                most(shares, NodeCost::published));
         System.out.println(figures);
-        assertThat(most(shares, Share::sent)).as(figures).isLessThan(12L * nodes);
-        assertThat(most(shares, Share::bytes)).as(figures).isLessThan(1_500L * nodes);
-        assertThat(most(shares, Share::mostWaiting)).as(figures).isLessThan(MOST_WAITING_PER_NODE * (long) nodes);
-        assertThat(most(shares, Share::published))
+        assertThat(most(shares, NodeCost::sent)).as(figures).isLessThan(12L * nodes);
+        assertThat(most(shares, NodeCost::bytes)).as(figures).isLessThan(1_500L * nodes);
+        assertThat(most(shares, NodeCost::maxQueued)).as(figures).isLessThan(MOST_WAITING_PER_NODE * (long) nodes);
+        assertThat(most(shares, NodeCost::published))
                 .as("the data path takes few tables: " + figures)
                 .isLessThan(10);
-        assertThat(most(shares, Share::switchedNanos))
+        assertThat(most(shares, NodeCost::switchedNanos))
                 .as(figures)
                 .isLessThan(Duration.ofSeconds(10).toNanos());
     }
 
-    private static long most(List<Share> shares, ToLongFunction<Share> what) {
+    private static long most(List<NodeCost> shares, ToLongFunction<NodeCost> what) {
         return shares.stream().mapToLong(what).max().orElseThrow();
     }
 }

@@ -104,10 +104,10 @@ final class RotationSimulation {
 
     private void settle() {
         // Rotations continue, so wait for the idle time between two of them, which is most of an interval.
-        for (int i = 0; i < 200 && !isAtOne(); i++) {
+        for (int i = 0; i < 200 && !hasConverged(); i++) {
             time.pass(TICK);
         }
-        if (!isAtOne()) {
+        if (!hasConverged()) {
             fault("not at one: " + nodes);
         }
         Set<String> rings = new TreeSet<>();
@@ -123,7 +123,7 @@ final class RotationSimulation {
         }
     }
 
-    private boolean isAtOne() {
+    private boolean hasConverged() {
         KeyId first = null;
         for (SimulatedNode node : nodes) {
             if (node.rotation == null || !node.rotation.ring().isSettled()) {

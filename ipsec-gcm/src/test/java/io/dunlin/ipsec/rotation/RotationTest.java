@@ -13,178 +13,179 @@ import org.junit.jupiter.api.Test;
 
 class RotationTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final long INTERVAL = Hall.CONFIG.interval().toMillis();
+    private static final long INTERVAL = TestCluster.CONFIG.interval().toMillis();
 
-    private final Hall hall = new Hall();
+    private final TestCluster cluster = new TestCluster();
 
     private static KeyRing ring(long epoch, long due) {
         return KeyRing.EMPTY.with(RingKey.random(new KeyId(epoch, 7), 16, new SplittableRandom(epoch)), due);
     }
 
-    private void threeAtOne() {
-        hall.start("a");
-        hall.wallMillis++;
-        hall.start("b");
-        hall.start("c");
-        hall.pass(MINUTE);
-        for (Hall.Station station : hall.stations.values()) {
+    private void startThreeConvergedNodes() {
+        cluster.start("a");
+        cluster.wallMillis++;
+        cluster.start("b");
+        cluster.start("c");
+        cluster.advance(MINUTE);
+        for (TestCluster.TestNode station : cluster.nodes.values()) {
             assertThat(station.epoch()).as(station.name).isEqualTo(1);
         }
     }
 
     private long sendAllWays() {
         long arrived = 0;
-        for (String from : hall.stations.keySet()) {
-            for (String to : hall.stations.keySet()) {
-                arrived += from.equals(to) ? 0 : hall.packet(from, to).stream().count();
+        for (String from : cluster.nodes.keySet()) {
+            for (String to : cluster.nodes.keySet()) {
+                arrived +=
+                        from.equals(to) ? 0 : cluster.packet(from, to).stream().count();
             }
         }
         return arrived;
     }
 
     @Test
-    void theFirstMemberMakesTheFirstKeyAndAllCanTalk() {
-        threeAtOne();
+    void theOldestMemberGeneratesTheFirstKeyAndAllCanCommunicate() {
+        startThreeConvergedNodes();
         assertThat(sendAllWays()).isEqualTo(6);
     }
 
     @Test
-    void aFirstKeyReplacesNoneAndWaitsForNothingButAWordOfEachMember() {
-        hall.start("a");
-        hall.start("b");
-        hall.start("c");
-        hall.allAreKnown();
-        hall.pass(Duration.ofSeconds(3));
+    void theFirstKeyWaitsOnlyForAStatusFromEachMember() {
+        cluster.start("a");
+        cluster.start("b");
+        cluster.start("c");
+        cluster.markMembersComplete();
+        cluster.advance(Duration.ofSeconds(3));
         assertThat(sendAllWays()).isEqualTo(6);
-        assertThat(hall.station("b").epoch()).isEqualTo(1);
+        assertThat(cluster.node("b").epoch()).isEqualTo(1);
     }
 
     @Test
-    void aFirstKeyWaitsForTheGraceTimeWhereAMemberIsSilentAsThatMayHaveKeys() {
-        hall.start("a");
-        hall.start("b");
-        hall.station("b").isPaused = true; // the failure detector has not noticed
-        hall.allAreKnown();
-        hall.pass(Hall.CONFIG.grace().minusSeconds(1));
-        assertThat(hall.station("a").epoch()).isZero();
-        hall.pass(Duration.ofSeconds(3));
-        assertThat(hall.station("a").epoch()).isEqualTo(1);
+    void theFirstKeyWaitsForTheGracePeriodIfAMemberIsSilent() {
+        cluster.start("a");
+        cluster.start("b");
+        cluster.node("b").isPaused = true; // the failure detector has not noticed
+        cluster.markMembersComplete();
+        cluster.advance(TestCluster.CONFIG.grace().minusSeconds(1));
+        assertThat(cluster.node("a").epoch()).isZero();
+        cluster.advance(Duration.ofSeconds(3));
+        assertThat(cluster.node("a").epoch()).isEqualTo(1);
     }
 
     @Test
-    void whoComesToAClusterWithNothingTakesItsKeyAndMakesNone() {
-        threeAtOne();
-        hall.station("a").rotation.rotate();
-        hall.pass(MINUTE);
-        KeyId current = hall.station("a").ring().current();
-        hall.start("d");
-        hall.allAreKnown();
-        hall.pass(Duration.ofSeconds(3));
+    void aNodeWithoutKeysFetchesTheClusterKeyInsteadOfGeneratingOne() {
+        startThreeConvergedNodes();
+        cluster.node("a").rotation.rotate();
+        cluster.advance(MINUTE);
+        KeyId current = cluster.node("a").ring().current();
+        cluster.start("d");
+        cluster.markMembersComplete();
+        cluster.advance(Duration.ofSeconds(3));
         assertThat(sendAllWays()).isEqualTo(12);
-        assertThat(hall.station("d").ring().current()).isEqualTo(current);
-        assertThat(hall.station("a").ring().current()).isEqualTo(current);
+        assertThat(cluster.node("d").ring().current()).isEqualTo(current);
+        assertThat(cluster.node("a").ring().current()).isEqualTo(current);
     }
 
     @Test
-    void switchesWhenAllOfferTheNewKeyAndRetiresTheOldOneAfterTheGraceTime() {
-        threeAtOne();
-        hall.station("a").rotation.rotate();
-        hall.pass(Duration.ofSeconds(3));
-        for (Hall.Station station : hall.stations.values()) {
+    void switchesWhenAllOfferTheNewKeyAndRetiresTheOldOneAfterTheGracePeriod() {
+        startThreeConvergedNodes();
+        cluster.node("a").rotation.rotate();
+        cluster.advance(Duration.ofSeconds(3));
+        for (TestCluster.TestNode station : cluster.nodes.values()) {
             assertThat(station.epoch()).as(station.name).isEqualTo(2);
             assertThat(station.ring().keys()).as(station.name).hasSize(2);
         }
-        hall.pass(Hall.CONFIG.grace().minusSeconds(4));
-        assertThat(hall.station("a").ring().keys()).hasSize(2);
-        hall.pass(Duration.ofSeconds(6));
-        for (Hall.Station station : hall.stations.values()) {
+        cluster.advance(TestCluster.CONFIG.grace().minusSeconds(4));
+        assertThat(cluster.node("a").ring().keys()).hasSize(2);
+        cluster.advance(Duration.ofSeconds(6));
+        for (TestCluster.TestNode station : cluster.nodes.values()) {
             assertThat(station.ring().isSettled()).as(station.name).isTrue();
         }
         assertThat(sendAllWays()).isEqualTo(6);
     }
 
     @Test
-    void losesNoPacketInTheSecondsOfARotation() {
-        threeAtOne();
+    void losesNoPacketDuringARotation() {
+        startThreeConvergedNodes();
         for (int rotation = 0; rotation < 20; rotation++) {
-            hall.station("a").rotation.rotate();
+            cluster.node("a").rotation.rotate();
             for (int second = 0; second < 40; second++) {
-                hall.pass(Duration.ofSeconds(1));
+                cluster.advance(Duration.ofSeconds(1));
                 assertThat(sendAllWays()).isEqualTo(6);
             }
         }
-        assertThat(hall.station("c").epoch()).isEqualTo(21);
-        assertThat(hall.oracle.repetitions()).isZero();
+        assertThat(cluster.node("c").epoch()).isEqualTo(21);
+        assertThat(cluster.oracle.repetitions()).isZero();
     }
 
     @Test
-    void anyoneCanAskForARotation() {
-        threeAtOne();
-        hall.station("c").rotation.rotate();
-        hall.pass(MINUTE);
-        assertThat(hall.station("c").epoch()).isEqualTo(2);
-        hall.pass(MINUTE);
-        assertThat(hall.station("c").epoch()).as("asked once, done once").isEqualTo(2);
+    void anyNodeCanRequestARotation() {
+        startThreeConvergedNodes();
+        cluster.node("c").rotation.rotate();
+        cluster.advance(MINUTE);
+        assertThat(cluster.node("c").epoch()).isEqualTo(2);
+        cluster.advance(MINUTE);
+        assertThat(cluster.node("c").epoch()).as("asked once, done once").isEqualTo(2);
     }
 
     @Test
-    void aRestartDoesNotRestartTheTwelveHours() {
-        hall.start("a", ring(5, Hall.START + 2 * Hall.HOUR));
-        hall.pass(MINUTE);
-        hall.skip(Duration.ofMinutes(110));
-        hall.restart("a");
-        hall.pass(MINUTE);
-        assertThat(hall.station("a").epoch()).isEqualTo(5);
-        hall.pass(Duration.ofMinutes(9));
-        assertThat(hall.station("a").epoch()).isEqualTo(6);
-        assertThat(hall.station("a").ring().dueMillis())
+    void aRestartDoesNotResetTheRotationSchedule() {
+        cluster.start("a", ring(5, TestCluster.START + 2 * TestCluster.HOUR));
+        cluster.advance(MINUTE);
+        cluster.skip(Duration.ofMinutes(110));
+        cluster.restart("a");
+        cluster.advance(MINUTE);
+        assertThat(cluster.node("a").epoch()).isEqualTo(5);
+        cluster.advance(Duration.ofMinutes(9));
+        assertThat(cluster.node("a").epoch()).isEqualTo(6);
+        assertThat(cluster.node("a").ring().dueMillis())
                 .as("in step with the one before")
-                .isEqualTo(Hall.START + 2 * Hall.HOUR + INTERVAL);
+                .isEqualTo(TestCluster.START + 2 * TestCluster.HOUR + INTERVAL);
     }
 
     @Test
-    void aChangeOfLeaderDoesNotRestartTheTwelveHours() {
-        threeAtOne();
-        long due = hall.station("c").ring().dueMillis();
-        hall.skip(Duration.ofMillis(due - hall.wallMillis).minusMinutes(2));
-        hall.stop("a");
-        hall.pass(MINUTE);
-        assertThat(hall.station("c").epoch()).isEqualTo(1);
-        hall.pass(Duration.ofMinutes(3));
-        assertThat(hall.station("c").epoch()).isEqualTo(2);
-        assertThat(hall.station("c").ring().dueMillis()).isEqualTo(due + INTERVAL);
+    void aLeaderChangeDoesNotResetTheRotationSchedule() {
+        startThreeConvergedNodes();
+        long due = cluster.node("c").ring().dueMillis();
+        cluster.skip(Duration.ofMillis(due - cluster.wallMillis).minusMinutes(2));
+        cluster.stop("a");
+        cluster.advance(MINUTE);
+        assertThat(cluster.node("c").epoch()).isEqualTo(1);
+        cluster.advance(Duration.ofMinutes(3));
+        assertThat(cluster.node("c").epoch()).isEqualTo(2);
+        assertThat(cluster.node("c").ring().dueMillis()).isEqualTo(due + INTERVAL);
     }
 
     /** Neither clock reveals the restore, as can happen in a virtual machine. */
     @Test
-    void whoWasSetBackIsToldByItsPeersWhoRememberMore() {
-        threeAtOne();
-        hall.pass(MINUTE);
-        int moment = hall.station("b").moment();
-        hall.station("a").rotation.rotate();
-        hall.pass(MINUTE.multipliedBy(2));
-        assertThat(hall.stations.values()).noneMatch(each -> each.rotation.isSetBack());
-        Hall.Station back = hall.setBack("b", moment);
-        hall.pass(Hall.CONFIG.grace().multipliedBy(2));
+    void aRestoredNodeDetectsTheRollbackFromItsPeers() {
+        startThreeConvergedNodes();
+        cluster.advance(MINUTE);
+        int moment = cluster.node("b").moment();
+        cluster.node("a").rotation.rotate();
+        cluster.advance(MINUTE.multipliedBy(2));
+        assertThat(cluster.nodes.values()).noneMatch(each -> each.rotation.isSetBack());
+        TestCluster.TestNode back = cluster.restoreSnapshot("b", moment);
+        cluster.advance(TestCluster.CONFIG.grace().multipliedBy(2));
         assertThat(back.rotation.isSetBack()).isTrue();
-        back.rotation.beginAnew(new BootId(1, 2), hall.nowNanos());
+        back.rotation.beginAnew(new BootId(1, 2), cluster.nowNanos());
         assertThat(back.rotation.isSetBack()).isFalse();
-        hall.pass(MINUTE);
+        cluster.advance(MINUTE);
         assertThat(sendAllWays()).isEqualTo(6);
-        assertThat(hall.stations.values()).noneMatch(each -> each.rotation.isSetBack());
+        assertThat(cluster.nodes.values()).noneMatch(each -> each.rotation.isSetBack());
     }
 
     @Test
-    void aPeerThatWasForgottenByOneSideAloneIsTalkedToOnItsReturn() {
-        threeAtOne();
-        hall.cutOff("b");
-        hall.pass(MINUTE);
-        hall.station("a").rotation.forget("b");
-        hall.cutOff();
-        hall.pass(MINUTE);
-        hall.station("c").rotation.rotate();
-        hall.pass(MINUTE.multipliedBy(2));
-        for (Hall.Station station : hall.stations.values()) {
+    void aPeerForgottenByOnlyOneSideIsReachableAfterItReturns() {
+        startThreeConvergedNodes();
+        cluster.cutOff("b");
+        cluster.advance(MINUTE);
+        cluster.node("a").rotation.forget("b");
+        cluster.cutOff();
+        cluster.advance(MINUTE);
+        cluster.node("c").rotation.rotate();
+        cluster.advance(MINUTE.multipliedBy(2));
+        for (TestCluster.TestNode station : cluster.nodes.values()) {
             assertThat(station.epoch()).as(station.name).isEqualTo(2);
             assertThat(station.ring().isSettled()).as(station.name).isTrue();
             assertThat(station.rotation.isSetBack()).as(station.name).isFalse();
@@ -193,24 +194,24 @@ class RotationTest {
     }
 
     @Test
-    void aDueTimeLongPastMakesOneRotation() {
-        hall.start("a", ring(5, Hall.START - 10 * INTERVAL));
-        hall.pass(Duration.ofHours(2));
-        assertThat(hall.station("a").epoch()).isEqualTo(6);
-        assertThat(hall.station("a").ring().dueMillis())
-                .isBetween(Hall.START + INTERVAL, Hall.START + INTERVAL + 60_000);
+    void aLongOverdueKeyIsRotatedOnce() {
+        cluster.start("a", ring(5, TestCluster.START - 10 * INTERVAL));
+        cluster.advance(Duration.ofHours(2));
+        assertThat(cluster.node("a").epoch()).isEqualTo(6);
+        assertThat(cluster.node("a").ring().dueMillis())
+                .isBetween(TestCluster.START + INTERVAL, TestCluster.START + INTERVAL + 60_000);
     }
 
     @Test
-    void aDueTimeThatAStrayClockPutFarAheadIsDrawnNear() {
-        hall.start("a", ring(5, Hall.START + 365 * 24 * Hall.HOUR));
-        hall.pass(Duration.ofSeconds(1));
-        assertThat(hall.station("a").ring().dueMillis()).isEqualTo(hall.wallMillis + INTERVAL);
+    void aDueTimeFromAFaultyClockIsCapped() {
+        cluster.start("a", ring(5, TestCluster.START + 365 * 24 * TestCluster.HOUR));
+        cluster.advance(Duration.ofSeconds(1));
+        assertThat(cluster.node("a").ring().dueMillis()).isEqualTo(cluster.wallMillis + INTERVAL);
     }
 
     @Test
-    void turnsEarlyWhenAnAssociationIsNearlyUsedUpAndStopsWhenItIs() {
-        hall.with(new RotationConfig(
+    void rotatesEarlyNearThePacketLimitAndStopsSendingAtTheHardLimit() {
+        cluster.with(new RotationConfig(
                 16,
                 Duration.ofHours(12),
                 1_000,
@@ -219,161 +220,161 @@ class RotationTest {
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(5)));
-        threeAtOne();
+        startThreeConvergedNodes();
         for (int i = 0; i < 99; i++) {
-            assertThat(hall.packet("b", "c")).isPresent();
+            assertThat(cluster.packet("b", "c")).isPresent();
         }
-        hall.pass(MINUTE);
-        assertThat(hall.station("c").epoch()).isEqualTo(1);
-        assertThat(hall.packet("b", "c")).isPresent();
-        hall.pass(MINUTE);
-        assertThat(hall.station("c").epoch()).isEqualTo(2);
+        cluster.advance(MINUTE);
+        assertThat(cluster.node("c").epoch()).isEqualTo(1);
+        assertThat(cluster.packet("b", "c")).isPresent();
+        cluster.advance(MINUTE);
+        assertThat(cluster.node("c").epoch()).isEqualTo(2);
         for (int i = 0; i < 200; i++) {
-            assertThat(hall.packet("b", "c")).isPresent();
+            assertThat(cluster.packet("b", "c")).isPresent();
         }
-        assertThat(hall.packet("b", "c"))
+        assertThat(cluster.packet("b", "c"))
                 .as("twice the limit, and nobody turned the key")
                 .isEmpty();
-        hall.pass(MINUTE);
-        assertThat(hall.packet("b", "c")).isPresent();
+        cluster.advance(MINUTE);
+        assertThat(cluster.packet("b", "c")).isPresent();
     }
 
     @Test
-    void twoHalvesWithKeysOfOneEpochHealToOneAndEachHalfTalksAllTheWhile() {
-        threeAtOne();
-        hall.start("d");
-        hall.pass(MINUTE);
-        hall.cutOff("c", "d");
-        hall.station("a").rotation.rotate();
-        hall.station("c").rotation.rotate();
-        hall.pass(Duration.ofMinutes(2));
-        KeyRing one = hall.station("a").ring();
-        KeyRing other = hall.station("c").ring();
+    void partitionsWithKeysOfTheSameEpochConvergeWithoutInterruption() {
+        startThreeConvergedNodes();
+        cluster.start("d");
+        cluster.advance(MINUTE);
+        cluster.cutOff("c", "d");
+        cluster.node("a").rotation.rotate();
+        cluster.node("c").rotation.rotate();
+        cluster.advance(Duration.ofMinutes(2));
+        KeyRing one = cluster.node("a").ring();
+        KeyRing other = cluster.node("c").ring();
         assertThat(one.isSettled() && other.isSettled()).isTrue();
         assertThat(one.current()).isNotEqualTo(other.current());
-        assertThat(hall.station("a").epoch())
-                .isEqualTo(hall.station("c").epoch())
+        assertThat(cluster.node("a").epoch())
+                .isEqualTo(cluster.node("c").epoch())
                 .isEqualTo(2);
-        assertThat(hall.packet("a", "d")).as("across").isEmpty();
-        hall.cutOff();
+        assertThat(cluster.packet("a", "d")).as("across").isEmpty();
+        cluster.cutOff();
         for (int second = 0; second < 60; second++) {
-            hall.pass(Duration.ofSeconds(1));
-            assertThat(hall.packet("a", "b")).isPresent();
-            assertThat(hall.packet("d", "c")).isPresent();
+            cluster.advance(Duration.ofSeconds(1));
+            assertThat(cluster.packet("a", "b")).isPresent();
+            assertThat(cluster.packet("d", "c")).isPresent();
         }
         assertThat(sendAllWays()).isEqualTo(12);
         var later = Set.of(one, other).stream()
                 .map(KeyRing::newest)
                 .filter(Objects::nonNull)
                 .max(naturalOrder());
-        for (Hall.Station station : hall.stations.values()) {
+        for (TestCluster.TestNode station : cluster.nodes.values()) {
             assertThat(station.ring().current()).as(station.name).isEqualTo(later.orElseThrow());
             assertThat(station.ring().isSettled()).as(station.name).isTrue();
         }
     }
 
     @Test
-    void whoStoodStillThroughARotationIsSentNothingItCannotOpenAndCatchesUp() {
-        threeAtOne();
-        hall.pause("c", true);
-        hall.station("a").rotation.rotate();
-        hall.pass(Duration.ofMinutes(2));
-        assertThat(hall.station("a").ring().isSettled()).isTrue();
-        assertThat(hall.station("a").traffic.canSend("c"))
+    void aNodePausedDuringARotationGetsOnlyDecryptablePacketsAndCatchesUp() {
+        startThreeConvergedNodes();
+        cluster.pause("c", true);
+        cluster.node("a").rotation.rotate();
+        cluster.advance(Duration.ofMinutes(2));
+        assertThat(cluster.node("a").ring().isSettled()).isTrue();
+        assertThat(cluster.node("a").traffic.canSend("c"))
                 .as("it offers no key that is left")
                 .isFalse();
-        hall.pause("c", false);
-        hall.pass(Duration.ofSeconds(3));
+        cluster.pause("c", false);
+        cluster.advance(Duration.ofSeconds(3));
         assertThat(sendAllWays()).isEqualTo(6);
-        hall.pass(MINUTE);
-        assertThat(hall.station("c").ring().isSettled()).isTrue();
-        assertThat(hall.station("c").epoch()).isEqualTo(2);
+        cluster.advance(MINUTE);
+        assertThat(cluster.node("c").ring().isSettled()).isTrue();
+        assertThat(cluster.node("c").epoch()).isEqualTo(2);
     }
 
     @Test
-    void whoComesBackWithoutItsDiskGetsTheNewestKeyAloneAndTheOthersHaveWipedTheRest() {
-        threeAtOne();
-        RingKey old = hall.station("a").ring().keys().getFirst();
-        byte[] captured = hall.station("a").traffic.seal("c", 1).orElseThrow();
-        hall.station("a").rotation.rotate();
-        hall.pass(Duration.ofMinutes(2));
-        hall.stop("c");
-        hall.start("c");
-        hall.pass(MINUTE);
+    void aNodeThatLostItsDiskGetsOnlyTheNewestKey() {
+        startThreeConvergedNodes();
+        RingKey old = cluster.node("a").ring().keys().getFirst();
+        byte[] captured = cluster.node("a").traffic.seal("c", 1).orElseThrow();
+        cluster.node("a").rotation.rotate();
+        cluster.advance(Duration.ofMinutes(2));
+        cluster.stop("c");
+        cluster.start("c");
+        cluster.advance(MINUTE);
         assertThat(sendAllWays()).isEqualTo(6);
-        assertThat(hall.station("c").traffic.open(captured)).isEmpty();
-        assertThat(hall.station("c").ring().keys()).hasSize(1);
+        assertThat(cluster.node("c").traffic.open(captured)).isEmpty();
+        assertThat(cluster.node("c").ring().keys()).hasSize(1);
         assertThatThrownBy(old::copy).as("wiped").isInstanceOf(IllegalStateException.class);
     }
 
     @Test
-    void packetsFromBeforeARestartOfTheReceiverAreNotTakenAgain() {
-        threeAtOne();
-        byte[] captured = hall.station("a").traffic.seal("c", 1).orElseThrow();
-        assertThat(hall.station("c").traffic.open(captured)).isPresent();
-        hall.restart("c");
-        hall.pass(MINUTE);
+    void packetsFromBeforeAReceiverRestartAreRejected() {
+        startThreeConvergedNodes();
+        byte[] captured = cluster.node("a").traffic.seal("c", 1).orElseThrow();
+        assertThat(cluster.node("c").traffic.open(captured)).isPresent();
+        cluster.restart("c");
+        cluster.advance(MINUTE);
         assertThat(sendAllWays()).isEqualTo(6);
-        for (var spi : hall.station("c").rotation.table().inbound().keySet()) {
+        for (var spi : cluster.node("c").rotation.table().inbound().keySet()) {
             byte[] again = captured.clone(); // also try each SPI that is currently in use
             ByteBuffer.wrap(again).putInt(spi.value());
-            assertThat(hall.station("c").traffic.open(again)).isEmpty();
+            assertThat(cluster.node("c").traffic.open(again)).isEmpty();
         }
     }
 
     /** Sends 50 packets from c to a, and then restores c to a snapshot from before them. */
-    private Hall.Station setBack() {
-        threeAtOne();
-        int moment = hall.station("c").moment();
+    private TestCluster.TestNode restoreSnapshot() {
+        startThreeConvergedNodes();
+        int moment = cluster.node("c").moment();
         for (int i = 0; i < 50; i++) {
-            assertThat(hall.packet("c", "a")).isPresent();
+            assertThat(cluster.packet("c", "a")).isPresent();
         }
-        assertThat(hall.oracle.repetitions()).isZero();
-        return hall.setBack("c", moment);
+        assertThat(cluster.oracle.repetitions()).isZero();
+        return cluster.restoreSnapshot("c", moment);
     }
 
     @Test
-    void aMachineThatWasSetBackAndNoticedUsesNoNonceTwice() {
-        Hall.Station back = setBack();
-        back.rotation.beginAnew(new BootId(2, 2), hall.nowNanos());
+    void aDetectedSnapshotRestoreReusesNoNonce() {
+        TestCluster.TestNode back = restoreSnapshot();
+        back.rotation.beginAnew(new BootId(2, 2), cluster.nowNanos());
         assertThat(back.traffic.canSend("a")).as("before a knows its new start").isFalse();
-        hall.pass(Duration.ofSeconds(2));
+        cluster.advance(Duration.ofSeconds(2));
         for (int i = 0; i < 50; i++) {
-            assertThat(hall.packet("c", "a")).isPresent();
-            assertThat(hall.packet("a", "c")).isPresent();
+            assertThat(cluster.packet("c", "a")).isPresent();
+            assertThat(cluster.packet("a", "c")).isPresent();
         }
-        assertThat(hall.oracle.repetitions()).isZero();
+        assertThat(cluster.oracle.repetitions()).isZero();
     }
 
     @Test
-    void theOracleSeesAMachineThatWasSetBackAndDidNotNotice() {
-        setBack();
-        assertThat(hall.packet("c", "a")).as("it is a replay to a").isEmpty();
-        assertThat(hall.oracle.repetitions()).isEqualTo(1);
+    void theOracleCatchesNonceReuseAfterAnUndetectedRestore() {
+        restoreSnapshot();
+        assertThat(cluster.packet("c", "a")).as("it is a replay to a").isEmpty();
+        assertThat(cluster.oracle.repetitions()).isEqualTo(1);
     }
 
     @Test
-    void countsWhatIsNoMessageAndDropsWhatComesFromNoMember() {
-        threeAtOne();
-        Rotation rotation = hall.station("a").rotation;
-        rotation.receive("b", new byte[] {9, 9}, hall.nowNanos());
-        rotation.receive("b", new byte[] {1}, hall.nowNanos());
-        rotation.receive("stranger", new byte[] {9, 9}, hall.nowNanos());
+    void countsMalformedMessagesAndIgnoresNonMembers() {
+        startThreeConvergedNodes();
+        Rotation rotation = cluster.node("a").rotation;
+        rotation.receive("b", new byte[] {9, 9}, cluster.nowNanos());
+        rotation.receive("b", new byte[] {1}, cluster.nowNanos());
+        rotation.receive("stranger", new byte[] {9, 9}, cluster.nowNanos());
         assertThat(rotation.malformed()).isEqualTo(2);
         assertThat(sendAllWays()).isEqualTo(6);
     }
 
     @Test
-    void namesThoseThatARotationWaitsFor() {
-        threeAtOne();
-        assertThat(hall.station("a").rotation.waitingFor()).isEmpty();
-        hall.station("c").isPaused = true; // the failure detector has not noticed yet
-        hall.station("a").rotation.rotate();
-        hall.pass(MINUTE);
-        assertThat(hall.station("a").rotation.waitingFor()).containsExactly("c");
-        assertThat(hall.station("a").epoch()).as("not all can receive").isEqualTo(1);
-        hall.pause("c", true);
-        hall.pass(Duration.ofSeconds(3));
-        assertThat(hall.station("a").epoch()).as("who failed is not waited for").isEqualTo(2);
+    void listsThePeersThatARotationWaitsFor() {
+        startThreeConvergedNodes();
+        assertThat(cluster.node("a").rotation.waitingFor()).isEmpty();
+        cluster.node("c").isPaused = true; // the failure detector has not noticed yet
+        cluster.node("a").rotation.rotate();
+        cluster.advance(MINUTE);
+        assertThat(cluster.node("a").rotation.waitingFor()).containsExactly("c");
+        assertThat(cluster.node("a").epoch()).as("not all can receive").isEqualTo(1);
+        cluster.pause("c", true);
+        cluster.advance(Duration.ofSeconds(3));
+        assertThat(cluster.node("a").epoch()).as("who failed is not waited for").isEqualTo(2);
     }
 }

@@ -145,7 +145,7 @@ final class SimulatedNode implements Outlet {
             begunAt = world.now();
             own.beginAnew(BootId.random(world.random), world.now());
         }
-        look(own);
+        updateMembership(own);
         own.settle(world.now());
         if (own.isSetBack()) {
             world.fault(name + " was never set back");
@@ -153,7 +153,7 @@ final class SimulatedNode implements Outlet {
         own.tick(world.now(), wallMillis());
     }
 
-    private void look(Rotation own) {
+    private void updateMembership(Rotation own) {
         var living = new ArrayList<Member>();
         for (SimulatedNode other : world.nodes) {
             if (other == this) {

@@ -22,7 +22,7 @@ final class DnsQuery {
     static final int NO_ANSWER = -1;
 
     /** The maximum size of a UDP message without EDNS, in bytes (RFC 1035 section 4.2.1). */
-    static final int LEAST_UDP_SIZE = 512;
+    static final int MIN_UDP_SIZE = 512;
 
     /** The maximum number of records after the question. Real queries have at most two. */
     static final int MAX_RECORDS = 16;
@@ -53,7 +53,7 @@ final class DnsQuery {
         hasQuestion = false;
         questionEnd = at + DnsHeader.LENGTH;
         hasEdns = false;
-        udpSize = LEAST_UDP_SIZE;
+        udpSize = MIN_UDP_SIZE;
         isDnssecOk = false;
         if (!DnsHeader.checkLength(length) || DnsHeader.isResponse(memory, at)) {
             return NO_ANSWER;
@@ -115,7 +115,7 @@ final class DnsQuery {
      */
     private void readEdns(Memory memory, int fields) {
         hasEdns = true;
-        udpSize = Math.max(LEAST_UDP_SIZE, memory.u16(fields + 2));
+        udpSize = Math.max(MIN_UDP_SIZE, memory.u16(fields + 2));
         isDnssecOk = (memory.u16(fields + 6) & DNSSEC_OK) != 0;
     }
 

@@ -42,8 +42,8 @@ public final class DnsResponder {
      * @return the length of the response, {@link #NO_ANSWER} or {@link #ASK_UPSTREAM}
      */
     public int answerDatagram(Memory memory, int at, int length, int room, Zone zone) {
-        int fault = query.read(memory, at, length);
-        return answer(fault, memory, at, Math.min(room, query.udpSize()), zone);
+        int rcode = query.read(memory, at, length);
+        return answer(rcode, memory, at, Math.min(room, query.udpSize()), zone);
     }
 
     /**
@@ -60,29 +60,29 @@ public final class DnsResponder {
      * 512 bytes. Returns the length of the response, or {@link #NO_ANSWER}.
      */
     public int fail(Memory memory, int at, int length) {
-        int fault = query.read(memory, at, length);
-        if (fault == DnsQuery.NO_ANSWER) {
+        int rcode = query.read(memory, at, length);
+        if (rcode == DnsQuery.NO_ANSWER) {
             return NO_ANSWER;
         }
-        answer.begin(memory, at, query, DnsQuery.LEAST_UDP_SIZE, 0);
+        answer.begin(memory, at, query, DnsQuery.MIN_UDP_SIZE, 0);
         answer.setFlags(DnsHeader.RECURSION_AVAILABLE);
-        return answer.finish(query, fault == Rcode.NOERROR ? Rcode.SERVFAIL : fault);
+        return answer.finish(query, rcode == Rcode.NOERROR ? Rcode.SERVFAIL : rcode);
     }
 
-    private int answer(int fault, Memory memory, int at, int size, Zone zone) {
-        if (size < DnsQuery.LEAST_UDP_SIZE) {
+    private int answer(int rcode, Memory memory, int at, int size, Zone zone) {
+        if (size < DnsQuery.MIN_UDP_SIZE) {
             throw new IllegalArgumentException("response buffer of " + size + " bytes is too small: expected at least "
-                    + DnsQuery.LEAST_UDP_SIZE + " bytes");
+                    + DnsQuery.MIN_UDP_SIZE + " bytes");
         }
-        if (fault == DnsQuery.NO_ANSWER) {
+        if (rcode == DnsQuery.NO_ANSWER) {
             return NO_ANSWER;
         }
         answer.begin(memory, at, query, size, zone.spec().ttlSeconds());
         if (!zone.isInternal()) {
             answer.setFlags(DnsHeader.RECURSION_AVAILABLE);
         }
-        if (fault != Rcode.NOERROR) {
-            return answer.finish(query, fault);
+        if (rcode != Rcode.NOERROR) {
+            return answer.finish(query, rcode);
         }
         if (query.recordClass() != RecordType.CLASS_IN || RecordType.isMeta(query.type()) && !isAny()) {
             return answer.finish(query, Rcode.REFUSED);
@@ -97,7 +97,7 @@ public final class DnsResponder {
                 return answerWith(owner);
             }
         }
-        return zone.isInternal() ? nothing(Rcode.NXDOMAIN) : ASK_UPSTREAM;
+        return zone.isInternal() ? negativeAnswer(Rcode.NXDOMAIN) : ASK_UPSTREAM;
     }
 
     /**
@@ -111,7 +111,7 @@ public final class DnsResponder {
         } else if (addresses.ipv6Count() > 0 && (isAny || query.type() == RecordType.AAAA)) {
             answer.addIpv6(addresses);
         } else {
-            return nothing(Rcode.NOERROR);
+            return negativeAnswer(Rcode.NOERROR);
         }
         answer.setFlags(DnsHeader.AUTHORITATIVE);
         return answer.finish(query, Rcode.NOERROR);
@@ -124,10 +124,10 @@ public final class DnsResponder {
      */
     private int answerWith(byte @Nullable [] owner) {
         if (owner == null) {
-            return nothing(Rcode.NXDOMAIN);
+            return negativeAnswer(Rcode.NXDOMAIN);
         }
         if (!isAny() && query.type() != RecordType.PTR) {
-            return nothing(Rcode.NOERROR);
+            return negativeAnswer(Rcode.NOERROR);
         }
         answer.addPointer(owner);
         answer.setFlags(DnsHeader.AUTHORITATIVE);
@@ -138,7 +138,7 @@ public final class DnsResponder {
         return query.type() == RecordType.ANY;
     }
 
-    private int nothing(int rcode) {
+    private int negativeAnswer(int rcode) {
         answer.addAuthority();
         answer.setFlags(DnsHeader.AUTHORITATIVE);
         return answer.finish(query, rcode);

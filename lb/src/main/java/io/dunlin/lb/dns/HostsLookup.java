@@ -17,7 +17,7 @@ final class HostsLookup {
      * The NSS services that query a host daemon: systemd-resolved (nss-resolve(8)), systemd-machined
      * (nss-mymachines(8)), Avahi (nss-mdns) and winbindd (Samba).
      */
-    private static final Set<String> OF_THE_HOST = Set.of(
+    private static final Set<String> HOST_DAEMON_SERVICES = Set.of(
             "resolve",
             "mymachines",
             "mdns",
@@ -65,7 +65,7 @@ final class HostsLookup {
         boolean hasDns = all.contains(DNS);
         for (String word : all) {
             boolean isAction = word.startsWith("[");
-            isLeftOut = isAction ? isLeftOut : OF_THE_HOST.contains(word);
+            isLeftOut = isAction ? isLeftOut : HOST_DAEMON_SERVICES.contains(word);
             if (!isLeftOut) {
                 left.add(word);
             } else if (!isAction) {

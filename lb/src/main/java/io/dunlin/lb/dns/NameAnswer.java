@@ -55,7 +55,7 @@ public final class NameAnswer {
         }
         batch.resize(index, headers + answer);
         batch.setRewritten(index);
-        turnRound(memory, batch.start(index), udp, answer);
+        rewriteAsReply(memory, batch.start(index), udp, answer);
         return Outcome.ANSWERED;
     }
 
@@ -74,10 +74,10 @@ public final class NameAnswer {
         boolean isWhole = IpHeader.version(memory, ip) == 4
                 ? udp == ip + Ipv4Header.LENGTH && !Ipv4Header.isFragment(memory, ip)
                 : udp == ip + Ipv6Header.LENGTH;
-        return isWhole && (batch.isChecksumPartial(index) || isChecksumRight(memory, ip, udp));
+        return isWhole && (batch.isChecksumPartial(index) || isChecksumValid(memory, ip, udp));
     }
 
-    private static boolean isChecksumRight(Memory memory, int ip, int udp) {
+    private static boolean isChecksumValid(Memory memory, int ip, int udp) {
         if (UdpHeader.checksum(memory, udp) == 0) {
             return IpHeader.version(memory, ip) == 4; // The UDP checksum is mandatory in IPv6 (RFC 8200 section 8.1).
         }
@@ -86,7 +86,7 @@ public final class NameAnswer {
                 + InternetChecksum.sum(memory, udp, bytes));
     }
 
-    private static void turnRound(Memory memory, int ip, int udp, int messageBytes) {
+    private static void rewriteAsReply(Memory memory, int ip, int udp, int messageBytes) {
         int bytes = UdpHeader.LENGTH + messageBytes;
         if (IpHeader.version(memory, ip) == 4) {
             Ipv4Header.swapAddresses(memory, ip);
@@ -97,13 +97,13 @@ public final class NameAnswer {
             Ipv6Header.setHopLimit(memory, ip, TTL);
             Ipv6Header.setPayloadLength(memory, ip, bytes);
         }
-        int asker = UdpHeader.sourcePort(memory, udp);
-        UdpHeader.writeUnsummed(memory, udp, PORT, asker, bytes);
-        complete(memory, ip, udp, bytes);
+        int clientPort = UdpHeader.sourcePort(memory, udp);
+        UdpHeader.writeUnsummed(memory, udp, PORT, clientPort, bytes);
+        setChecksum(memory, ip, udp, bytes);
     }
 
     /** Computes and sets the checksum of a UDP packet whose checksum field is zero. */
-    static void complete(Memory memory, int ip, int udp, int bytes) {
+    static void setChecksum(Memory memory, int ip, int udp, int bytes) {
         int checksum = InternetChecksum.finish(InternetChecksum.pseudoHeader(memory, ip, IpProtocol.UDP, bytes)
                 + InternetChecksum.sum(memory, udp, bytes));
         UdpHeader.setChecksum(memory, udp, checksum == 0 ? 0xffff : checksum); // Zero means "no checksum" (RFC 768).

@@ -19,7 +19,7 @@ record NameEntry(
         Addresses addresses,
         int below,
         @Nullable NameEntry next) {
-    private static final @Nullable Addresses[] NOTHING = new Addresses[Kind.values().length];
+    private static final @Nullable Addresses[] UNDEFINED = new Addresses[Kind.values().length];
 
     /** The kinds of names, in order of precedence. */
     enum Kind {
@@ -30,19 +30,19 @@ record NameEntry(
         ENDPOINT(4),
         ENDPOINT_OF_NETWORK(5);
 
-        private final int place;
+        private final int index;
 
-        Kind(int place) {
-            this.place = place;
+        Kind(int index) {
+            this.index = index;
         }
     }
 
     /** Returns an entry for a name that has no definition. */
     static NameEntry named(byte[] name) {
-        return new NameEntry(name, NOTHING, Addresses.NONE, 0, null);
+        return new NameEntry(name, UNDEFINED, Addresses.NONE, 0, null);
     }
 
-    boolean standsForSomething() {
+    boolean isDefined() {
         for (Addresses one : byKind) {
             if (one != null) {
                 return true;
@@ -53,12 +53,12 @@ record NameEntry(
 
     @Nullable
     Addresses get(Kind kind) {
-        return byKind[kind.place];
+        return byKind[kind.index];
     }
 
     NameEntry with(Kind kind, @Nullable Addresses changed) {
         @Nullable Addresses[] all = byKind.clone();
-        all[kind.place] = changed;
+        all[kind.index] = changed;
         return new NameEntry(name, all, first(all), below, next);
     }
 

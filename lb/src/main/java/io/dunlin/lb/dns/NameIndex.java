@@ -5,17 +5,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable hash table of entries by name. An {@link Edit} copies only the {@linkplain Pages pages} of buckets that
+ * An immutable hash table of entries by name. An {@link Edit} copies only the {@linkplain PagedArray pages} of buckets that
  * it writes, and shares all unchanged chains. A lookup touches two cache lines plus one hot line, whereas a persistent
  * tree would touch several.
  */
 final class NameIndex {
-    static final NameIndex EMPTY = new NameIndex(Pages.blank(Pages.LEAST), 0);
+    static final NameIndex EMPTY = new NameIndex(PagedArray.blank(PagedArray.PAGE_SIZE), 0);
 
-    private final Pages<NameEntry> buckets;
+    private final PagedArray<NameEntry> buckets;
     private final int count;
 
-    private NameIndex(Pages<NameEntry> buckets, int count) {
+    private NameIndex(PagedArray<NameEntry> buckets, int count) {
         this.buckets = buckets;
         this.count = count;
     }
@@ -29,7 +29,7 @@ final class NameIndex {
         return entry;
     }
 
-    private static @Nullable NameEntry find(Pages.Edit<NameEntry> buckets, byte[] name) {
+    private static @Nullable NameEntry find(PagedArray.Edit<NameEntry> buckets, byte[] name) {
         NameEntry entry = buckets.get(bucket(DnsName.hash(name), buckets.size()));
         while (entry != null && !Arrays.equals(name, entry.name())) {
             entry = entry.next();
@@ -49,7 +49,7 @@ final class NameIndex {
 
     /** A set of changes that produces a new index. Not thread-safe. */
     static final class Edit {
-        private Pages.Edit<NameEntry> buckets;
+        private PagedArray.Edit<NameEntry> buckets;
         private int count;
 
         private Edit(NameIndex before) {
@@ -78,9 +78,9 @@ final class NameIndex {
             NameEntry before = find(buckets, name);
             NameEntry after = (before == null ? NameEntry.named(name) : before).with(kind, addresses);
             replace(after);
-            boolean stood = before != null && before.standsForSomething();
-            if (stood != after.standsForSomething()) {
-                countBelow(name, stood ? -1 : 1);
+            boolean wasDefined = before != null && before.isDefined();
+            if (wasDefined != after.isDefined()) {
+                countBelow(name, wasDefined ? -1 : 1);
             }
         }
 
@@ -104,7 +104,7 @@ final class NameIndex {
                     chain = other.before(chain);
                 }
             }
-            if (entry.standsForSomething() || entry.below() > 0) {
+            if (entry.isDefined() || entry.below() > 0) {
                 chain = entry.before(chain);
                 count++;
             }
@@ -115,7 +115,7 @@ final class NameIndex {
         }
 
         private void grow() {
-            Pages.Edit<NameEntry> grown = Pages.Edit.blank(4 * buckets.size());
+            PagedArray.Edit<NameEntry> grown = PagedArray.Edit.blank(4 * buckets.size());
             for (int i = 0; i < buckets.size(); i++) {
                 for (NameEntry entry = buckets.get(i); entry != null; entry = entry.next()) {
                     int bucket = bucket(DnsName.hash(entry.name()), grown.size());

@@ -41,10 +41,10 @@ public final class NameStreams {
     private static final int WINDOW = 14;
 
     /** The minimum segment size. A smaller advertised MSS is raised to this value. */
-    private static final int LEAST_SEGMENT = 64;
+    private static final int MIN_MSS = 64;
 
-    private static final int LEAST_MSS_IPV4 = 536;
-    private static final int LEAST_MSS_IPV6 = 1220;
+    private static final int DEFAULT_MSS_IPV4 = 536;
+    private static final int DEFAULT_MSS_IPV6 = 1220;
     /** The result of processing a packet. */
     public enum Outcome {
         /** The packet was replaced by the reply; return it to the sender. */
@@ -106,7 +106,7 @@ public final class NameStreams {
             DnsResponder responder,
             Zone zone,
             long nowNanos) {
-        if (!isStream(batch, index) || !batch.hasRoom(index, StreamReply.mostPacket(mtu))) {
+        if (!isStream(batch, index) || !batch.hasRoom(index, StreamReply.maxPacketLength(mtu))) {
             return Outcome.NO_STREAM;
         }
         Memory memory = batch.memory();
@@ -157,18 +157,18 @@ public final class NameStreams {
         Memory memory = batch.memory();
         int data = batch.transport(index) + TcpHeader.headerLength(memory, batch.transport(index));
         int bytes = batch.start(index) + batch.length(index) - data;
-        boolean isEnd = (flags & TcpHeader.FLAG_FIN) != 0;
-        if (bytes == 0 && !isEnd) {
+        boolean isFin = (flags & TcpHeader.FLAG_FIN) != 0;
+        if (bytes == 0 && !isFin) {
             return false;
         }
         if (sequence != connection.nextReceived()) {
-            connection.sendAgain();
+            connection.retransmit();
             return true;
         }
-        boolean takesAll = bytes <= connection.room();
-        connection.take(memory, data, bytes);
-        if (isEnd && takesAll) {
-            connection.takeEnd();
+        boolean takesAll = bytes <= connection.receiveWindow();
+        connection.receive(memory, data, bytes);
+        if (isFin && takesAll) {
+            connection.receiveFin();
         }
         return true;
     }
@@ -180,9 +180,9 @@ public final class NameStreams {
             boolean wantsReply,
             DnsResponder responder,
             Zone zone) {
-        if (connection.isIdle() && !connection.isAsking) {
+        if (connection.isIdle() && !connection.isAwaitingUpstream) {
             int length = connection.queryLength();
-            int answer = length > 0 ? ask(connection, responder, zone) : length;
+            int answer = length > 0 ? answerNextQuery(connection, responder, zone) : length;
             if (answer == DnsResponder.ASK_UPSTREAM) {
                 return Outcome.ASK_UPSTREAM; // The response will acknowledge the query.
             }
@@ -194,25 +194,25 @@ public final class NameStreams {
                 connection.answer(message, answer);
             }
         }
-        int bytes = connection.sendable(StreamReply.mostBytes(connection));
-        boolean isEnd = connection.hasPeerEnded() && connection.isIdle() && !connection.isAsking;
-        if (!wantsReply && bytes == 0 && !isEnd) {
+        int bytes = connection.sendable(StreamReply.maxPayload(connection));
+        boolean isFin = connection.isFinReceived() && connection.isIdle() && !connection.isAwaitingUpstream;
+        if (!wantsReply && bytes == 0 && !isFin) {
             return Outcome.TAKEN;
         }
-        if (isEnd) {
+        if (isFin) {
             connections.remove(connection);
         }
-        StreamReply.reply(batch, index, connection, TcpHeader.FLAG_ACK | (isEnd ? TcpHeader.FLAG_FIN : 0), bytes);
+        StreamReply.reply(batch, index, connection, TcpHeader.FLAG_ACK | (isFin ? TcpHeader.FLAG_FIN : 0), bytes);
         return Outcome.REPLY;
     }
 
     /** Answers the connection's next query, and returns the result of {@link DnsResponder#answerStream}. */
-    private int ask(StreamConnection connection, DnsResponder responder, Zone zone) {
+    private int answerNextQuery(StreamConnection connection, DnsResponder responder, Zone zone) {
         byte[] asked = connection.takeQuery();
         message.put(0, asked);
         int answer = responder.answerStream(message, 0, asked.length, message.size(), zone);
         if (answer == DnsResponder.ASK_UPSTREAM) {
-            connection.isAsking = true;
+            connection.isAwaitingUpstream = true;
             query = new Query(connection, asked, connection.peer);
         }
         return answer;
@@ -243,10 +243,10 @@ public final class NameStreams {
             if (connection == query.connection()) {
                 byte[] bytes = answered == null ? query.message() : answered;
                 message.put(0, bytes);
-                connection.isAsking = false;
+                connection.isAwaitingUpstream = false;
                 connection.answer(message, answered == null ? responder.fail(message, 0, bytes.length) : bytes.length);
-                int most = Math.min(StreamReply.mostBytes(connection), batch.room() - StreamReply.MAX_HEADERS);
-                return StreamReply.append(batch, connection, connection.sendable(most));
+                int maxBytes = Math.min(StreamReply.maxPayload(connection), batch.room() - StreamReply.MAX_HEADERS);
+                return StreamReply.append(batch, connection, connection.sendable(maxBytes));
             }
         }
         return -1;
@@ -298,8 +298,8 @@ public final class NameStreams {
 
     private StreamConnection open(
             Memory memory, int ip, int tcp, Object owner, IpAddress peer, int vni, int mtu, long nowNanos) {
-        makeRoom(owner);
-        int most = mtu - IpHeader.length(peer) - TcpHeader.LENGTH;
+        evictIfFull(owner);
+        int maxBytes = mtu - IpHeader.length(peer) - TcpHeader.LENGTH;
         var connection = new StreamConnection(
                 owner,
                 peer,
@@ -308,7 +308,7 @@ public final class NameStreams {
                 vni,
                 TcpHeader.sequence(memory, tcp),
                 random.nextInt(),
-                Math.clamp(announcedSegment(memory, tcp, peer), LEAST_SEGMENT, most));
+                Math.clamp(advertisedMss(memory, tcp, peer), MIN_MSS, maxBytes));
         connection.lastNanos = nowNanos;
         connections.add(connection);
         return connection;
@@ -318,24 +318,24 @@ public final class NameStreams {
      * Evicts the connection that has been idle longest if a limit is reached. A workload that has reached its own limit
      * loses one of its own connections.
      */
-    private void makeRoom(Object owner) {
+    private void evictIfFull(Object owner) {
         long ofOwner = connections.stream()
                 .filter(connection -> connection.owner.equals(owner))
                 .count();
         if (ofOwner < MAX_PER_OWNER && connections.size() < MAX_CONNECTIONS) {
             return;
         }
-        StreamConnection quietest = null;
+        StreamConnection longestIdle = null;
         for (StreamConnection connection : connections) {
             boolean counts = ofOwner < MAX_PER_OWNER || connection.owner.equals(owner);
-            if (counts && (quietest == null || connection.lastNanos - quietest.lastNanos < 0)) {
-                quietest = connection;
+            if (counts && (longestIdle == null || connection.lastNanos - longestIdle.lastNanos < 0)) {
+                longestIdle = connection;
             }
         }
-        connections.remove(quietest);
+        connections.remove(longestIdle);
     }
 
-    private static int announcedSegment(Memory memory, int tcp, IpAddress peer) {
+    private static int advertisedMss(Memory memory, int tcp, IpAddress peer) {
         int end = TcpHeader.headerLength(memory, tcp);
         int at = TcpHeader.LENGTH;
         while (at < end && TcpHeader.optionByte(memory, tcp, at) != TcpHeader.OPTION_END) {
@@ -352,7 +352,7 @@ public final class NameStreams {
             }
             at += length;
         }
-        return peer.isIpv4() ? LEAST_MSS_IPV4 : LEAST_MSS_IPV6;
+        return peer.isIpv4() ? DEFAULT_MSS_IPV4 : DEFAULT_MSS_IPV6;
     }
 
     private static Outcome refuse(PacketBatch batch, int index) {

@@ -21,14 +21,14 @@ import java.util.UUID;
  * file starts with three marker lines: the node, whether the directory was created for the file, and the writing
  * {@linkplain WritingProcess process}. Files that someone else wrote or modified are left untouched.
  *
- * <p>Running programs keep seeing the same inode, so updates are made {@linkplain InPlace in place}. A file left by a
+ * <p>Running programs keep seeing the same inode, so updates are made {@linkplain InPlaceWriter in place}. A file left by a
  * killed node is {@linkplain #setAside moved} to a hidden name, and is reused when the namespace next needs the file.
  */
 final class NamespaceFile {
-    static final String ANY_NODE = "# dunlin node ";
+    static final String NODE_MARKER_PREFIX = "# dunlin node ";
     static final String IN_OWN_DIRECTORY =
             "# removed with its directory when the endpoint leaves; a file of your own in its place stays\n";
-    static final String IN_DIRECTORY_OF_OTHERS =
+    static final String IN_EXISTING_DIRECTORY =
             "# removed when the endpoint leaves; a file of your own in its place stays\n";
 
     /** The prefix of hidden file names. */
@@ -54,7 +54,7 @@ final class NamespaceFile {
     NamespaceFile(Path root, String file, String node, WritingProcess process) {
         this.root = root;
         this.file = file;
-        this.marker = ANY_NODE + node + "\n";
+        this.marker = NODE_MARKER_PREFIX + node + "\n";
         this.process = process;
     }
 
@@ -76,22 +76,22 @@ final class NamespaceFile {
         byte[] content = content(isOwnDirectory, text);
         Path target = target(namespace);
         // Stage the file outside the directory, whose entries would all be bind-mounted.
-        Path complete = hidden(target);
+        Path staged = hidden(target);
         try {
-            InPlace.write(complete, content);
-            Files.setPosixFilePermissions(complete, PosixFilePermissions.fromString("rw-r--r--"));
-            Outcome outcome = put(complete, target, content);
+            InPlaceWriter.write(staged, content);
+            Files.setPosixFilePermissions(staged, PosixFilePermissions.fromString("rw-r--r--"));
+            Outcome outcome = put(staged, target, content);
             if (outcome != Outcome.KEPT) {
                 written.put(namespace, content);
             }
             return outcome;
         } finally {
-            Files.deleteIfExists(complete);
+            Files.deleteIfExists(staged);
         }
     }
 
     private byte[] content(boolean isOwnDirectory, String text) {
-        String directory = isOwnDirectory ? IN_OWN_DIRECTORY : IN_DIRECTORY_OF_OTHERS;
+        String directory = isOwnDirectory ? IN_OWN_DIRECTORY : IN_EXISTING_DIRECTORY;
         return (marker + directory + process.line() + text).getBytes(StandardCharsets.ISO_8859_1);
     }
 
@@ -99,15 +99,15 @@ final class NamespaceFile {
      * Installs the file with a hard link, which fails if the target exists, so a concurrently written file is never
      * overwritten.
      */
-    private Outcome put(Path complete, Path target, byte[] content) throws IOException {
+    private Outcome put(Path staged, Path target, byte[] content) throws IOException {
         try {
-            Files.createLink(target, complete);
+            Files.createLink(target, staged);
             return Outcome.WRITTEN;
         } catch (FileAlreadyExistsException e) {
             if (!beginsWith(target, marker)) {
                 return Outcome.KEPT;
             }
-            InPlace.write(target, content);
+            InPlaceWriter.write(target, content);
             return Outcome.TAKEN_OVER;
         }
     }
@@ -118,7 +118,7 @@ final class NamespaceFile {
             return false;
         }
         byte[] content = content(isOwnDirectory, text);
-        InPlace.write(target(namespace), content);
+        InPlaceWriter.write(target(namespace), content);
         written.put(namespace, content);
         return true;
     }
@@ -158,7 +158,9 @@ final class NamespaceFile {
      */
     static boolean isAbandoned(Path target, WritingProcess process) throws IOException {
         List<String> lines = markerOf(target);
-        return lines.size() == MARKER_LINES && lines.getFirst().startsWith(ANY_NODE) && process.isGone(lines.getLast());
+        return lines.size() == MARKER_LINES
+                && lines.getFirst().startsWith(NODE_MARKER_PREFIX)
+                && process.hasExited(lines.getLast());
     }
 
     /** Returns whether the file's marker says that its directory was created for it. */

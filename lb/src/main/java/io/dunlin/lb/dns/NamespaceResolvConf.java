@@ -106,13 +106,13 @@ public final class NamespaceResolvConf {
     }
 
     private void writeLookup(String namespace, boolean isOwnDirectory) throws IOException {
-        String ofHost;
+        String hostFile;
         try {
-            ofHost = Files.readString(hostsLookup, StandardCharsets.ISO_8859_1);
+            hostFile = Files.readString(hostsLookup, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {
             return; // Hosts with musl have no such file. Without it, glibc uses the servers in resolv.conf.
         }
-        String changed = HostsLookup.withoutDaemons(ofHost);
+        String changed = HostsLookup.withoutDaemons(hostFile);
         if (changed != null) {
             lookup.write(namespace, isOwnDirectory, changed);
         }
@@ -174,19 +174,19 @@ public final class NamespaceResolvConf {
         });
     }
 
-    private interface Step {
-        void take(Path file) throws IOException;
+    private interface FileAction {
+        void apply(Path file) throws IOException;
     }
 
-    private void forEachAbandoned(Step step) throws IOException {
+    private void forEachAbandoned(FileAction step) throws IOException {
         IOException failure = null;
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(root)) {
             for (Path entry : entries) {
                 try {
                     if (NamespaceFile.isHidden(entry)) {
-                        takeIfAbandoned(entry, step);
+                        applyIfAbandoned(entry, step);
                     } else {
-                        takeAbandonedIn(entry, step);
+                        applyToAbandonedIn(entry, step);
                     }
                 } catch (IOException e) {
                     failure = e;
@@ -202,9 +202,9 @@ public final class NamespaceResolvConf {
         }
     }
 
-    private void takeAbandonedIn(Path directory, Step step) throws IOException {
-        boolean isOwn = takeIfAbandoned(directory.resolve("nsswitch.conf"), step);
-        isOwn |= takeIfAbandoned(directory.resolve("resolv.conf"), step);
+    private void applyToAbandonedIn(Path directory, FileAction step) throws IOException {
+        boolean isOwn = applyIfAbandoned(directory.resolve("nsswitch.conf"), step);
+        isOwn |= applyIfAbandoned(directory.resolve("resolv.conf"), step);
         if (isOwn) {
             removeDirectory(directory);
         }
@@ -214,13 +214,13 @@ public final class NamespaceResolvConf {
      * Applies the step to the file if it is abandoned. Returns whether it was, and its directory should be removed with
      * it.
      */
-    private boolean takeIfAbandoned(Path file, Step step) throws IOException {
+    private boolean applyIfAbandoned(Path file, FileAction step) throws IOException {
         if (!NamespaceFile.isAbandoned(file, process)) {
             return false;
         }
         boolean isInOwnDirectory = NamespaceFile.isInOwnDirectory(file);
         try {
-            step.take(file);
+            step.apply(file);
         } catch (NoSuchFileException e) {
             // Another process has already moved or removed the file.
         }

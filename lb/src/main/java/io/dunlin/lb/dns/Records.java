@@ -32,14 +32,14 @@ public final class Records {
     private int start;
     private int fields;
     private int end;
-    private boolean isBroken;
+    private boolean isMalformed;
 
     /** Creates a cursor that is positioned before the first record. */
     public Records(byte[] message) {
         this.message = message;
         this.memory = Memory.of(message);
         if (!DnsHeader.checkLength(message.length) || DnsHeader.questions(memory, 0) != 1) {
-            isBroken = true;
+            isMalformed = true;
             return;
         }
         left[ANSWER] = DnsHeader.answers(memory, 0);
@@ -47,7 +47,7 @@ public final class Records {
         left[ADDITIONAL] = DnsHeader.additionals(memory, 0);
         int question = DnsName.skip(memory, DnsHeader.LENGTH, message.length);
         end = question + TYPE_AND_CLASS;
-        isBroken = question < 0 || end > message.length;
+        isMalformed = question < 0 || end > message.length;
     }
 
     /** Advances to the next record. Returns false if there is none or it is malformed. */
@@ -55,23 +55,23 @@ public final class Records {
         while (section <= ADDITIONAL && left[section] == 0) {
             section++;
         }
-        if (isBroken || section > ADDITIONAL) {
+        if (isMalformed || section > ADDITIONAL) {
             return false;
         }
         left[section]--;
         start = end;
         fields = DnsName.skip(memory, start, message.length);
-        isBroken = fields < 0 || message.length - fields < FIELDS;
-        if (!isBroken) {
+        isMalformed = fields < 0 || message.length - fields < FIELDS;
+        if (!isMalformed) {
             end = fields + FIELDS + memory.u16(fields + 8);
-            isBroken = end > message.length;
+            isMalformed = end > message.length;
         }
-        return !isBroken;
+        return !isMalformed;
     }
 
     /** Returns whether all records have been read and no trailing bytes remain. */
     public boolean isComplete() {
-        return !isBroken && section > ADDITIONAL && end == message.length;
+        return !isMalformed && section > ADDITIONAL && end == message.length;
     }
 
     /** Returns the current record's section: {@link #ANSWER}, {@link #AUTHORITY} or {@link #ADDITIONAL}. */

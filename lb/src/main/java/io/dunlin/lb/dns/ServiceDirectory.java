@@ -41,8 +41,8 @@ public final class ServiceDirectory {
 
     /** Returns the zone of a network, or null if DNS is not enabled for it. Allocation-free. */
     public @Nullable Zone zone(int vni) {
-        int place = Arrays.binarySearch(vnis, vni);
-        return place < 0 ? null : zoneAt[place];
+        int index = Arrays.binarySearch(vnis, vni);
+        return index < 0 ? null : zoneAt[index];
     }
 
     /**
@@ -118,28 +118,28 @@ public final class ServiceDirectory {
         /** Adds or replaces a service and its DNS names; see {@link ServiceTable.Edit#putService}. */
         public void putService(Service service) {
             services.putService(service);
-            ifAnswered(service.network(), zone -> zone.putService(service));
+            editZoneIfPresent(service.network(), zone -> zone.putService(service));
         }
 
         /** Removes a service and its DNS names; see {@link ServiceTable.Edit#removeService}. */
         public void removeService(Vni network, String service) {
             services.removeService(network, service);
-            ifAnswered(network, zone -> zone.removeService(service));
+            editZoneIfPresent(network, zone -> zone.removeService(service));
         }
 
         /** Adds or replaces an endpoint and its DNS names; see {@link ServiceTable.Edit#putEndpoint}. */
         public void putEndpoint(NamedEndpoint endpoint) {
             services.putEndpoint(endpoint);
-            ifAnswered(endpoint.network(), zone -> zone.putEndpoint(endpoint.name(), endpoint.addresses()));
+            editZoneIfPresent(endpoint.network(), zone -> zone.putEndpoint(endpoint.name(), endpoint.addresses()));
         }
 
         /** Removes an endpoint and its DNS names; see {@link ServiceTable.Edit#removeEndpoint}. */
         public void removeEndpoint(Vni network, String endpoint) {
             services.removeEndpoint(network, endpoint);
-            ifAnswered(network, zone -> zone.removeEndpoint(endpoint));
+            editZoneIfPresent(network, zone -> zone.removeEndpoint(endpoint));
         }
 
-        private void ifAnswered(Vni network, Consumer<Zone.Edit> change) {
+        private void editZoneIfPresent(Vni network, Consumer<Zone.Edit> change) {
             Zone zone = zones.get(network.value());
             if (zone != null) {
                 change.accept(edits.computeIfAbsent(network.value(), _ -> zone.edit()));

@@ -30,7 +30,7 @@ final class StreamConnection {
     private final byte[] received = new byte[MAX_QUERY];
     private int receivedBytes;
     private int nextReceived;
-    private boolean hasPeerEnded;
+    private boolean isFinReceived;
 
     private byte[] answer = NOTHING;
     private int acknowledged;
@@ -42,7 +42,7 @@ final class StreamConnection {
     /** The time at which the last packet was received. */
     long lastNanos;
     /** Whether a query is waiting for an upstream response. */
-    boolean isAsking;
+    boolean isAwaitingUpstream;
     /** Whether the peer has acknowledged our SYN. */
     private boolean isEstablished;
 
@@ -93,12 +93,12 @@ final class StreamConnection {
     }
 
     /** Returns the free space in the receive buffer, in bytes. */
-    int room() {
+    int receiveWindow() {
         return MAX_QUERY - receivedBytes;
     }
 
-    boolean hasPeerEnded() {
-        return hasPeerEnded;
+    boolean isFinReceived() {
+        return isFinReceived;
     }
 
     /** Processes an acknowledgment number. Returns false if it acknowledges data that was never sent. */
@@ -121,21 +121,21 @@ final class StreamConnection {
      * Schedules all unacknowledged data for retransmission. A peer that retransmits its query has not received the
      * response.
      */
-    void sendAgain() {
+    void retransmit() {
         if (answer.length > 0) {
             nextSent = acknowledged;
         }
     }
 
-    void take(Memory memory, int at, int bytes) {
-        int taken = Math.min(bytes, room());
+    void receive(Memory memory, int at, int bytes) {
+        int taken = Math.min(bytes, receiveWindow());
         memory.get(at, received, receivedBytes, taken);
         receivedBytes += taken;
         nextReceived += taken;
     }
 
-    void takeEnd() {
-        hasPeerEnded = true;
+    void receiveFin() {
+        isFinReceived = true;
         nextReceived++;
     }
 
@@ -175,9 +175,9 @@ final class StreamConnection {
     }
 
     /** Returns the number of queued bytes that fit the peer's window, up to the given limit. */
-    int sendable(int most) {
+    int sendable(int maxBytes) {
         int open = acknowledged + window - nextSent;
-        return Math.max(0, Math.min(Math.min(answerEnd - nextSent, open), most));
+        return Math.max(0, Math.min(Math.min(answerEnd - nextSent, open), maxBytes));
     }
 
     /** Copies the next queued bytes into a packet and marks them as sent. */

@@ -28,12 +28,12 @@ final class StreamReply {
     private StreamReply() {}
 
     /** Returns the maximum length of a reply packet for the given MTU, in bytes. */
-    static int mostPacket(int mtu) {
+    static int maxPacketLength(int mtu) {
         return Math.min(MAX_SEGMENTS * mtu, MAX_PACKET);
     }
 
     /** Returns the maximum payload of one reply, in bytes. */
-    static int mostBytes(StreamConnection connection) {
+    static int maxPayload(StreamConnection connection) {
         return Math.min(MAX_SEGMENTS * connection.maxSegment, MAX_PACKET - MAX_HEADERS);
     }
 
@@ -89,7 +89,7 @@ final class StreamReply {
                 connection.nextReceived(),
                 flags | (bytes > 0 ? TcpHeader.FLAG_PSH : 0),
                 header,
-                connection.room());
+                connection.receiveWindow());
         if (segment != 0) {
             memory.i32(tcp + TcpHeader.LENGTH, TcpHeader.OPTION_MSS << 24 | MSS_OPTION_LENGTH << 16 | segment);
         }
@@ -136,8 +136,8 @@ final class StreamReply {
         int sequence = hasAcknowledgment ? memory.i32(tcp + TcpHeader.ACKNOWLEDGMENT) : 0;
         int next = TcpHeader.sequence(memory, tcp) + carried;
         int port = memory.u16(tcp + TcpHeader.SOURCE_PORT);
-        int asked = memory.u16(tcp + TcpHeader.DESTINATION_PORT);
-        writeTcp(memory, tcp, asked, port, sequence, next, RST | TcpHeader.FLAG_ACK, TcpHeader.LENGTH, 0);
+        int localPort = memory.u16(tcp + TcpHeader.DESTINATION_PORT);
+        writeTcp(memory, tcp, localPort, port, sequence, next, RST | TcpHeader.FLAG_ACK, TcpHeader.LENGTH, 0);
         IpAddress gateway = IpHeader.destination(memory, ip);
         IpAddress peer = IpHeader.source(memory, ip);
         IpHeader.write(memory, ip, TcpHeader.LENGTH, TTL, IpProtocol.TCP, gateway, peer);

@@ -53,18 +53,18 @@ public record UpstreamQuery(IpAddress asker, int port, IpAddress gateway, byte[]
         int bytes = UdpHeader.LENGTH + write(memory, at, responder, answer, mtu - (at - ip));
         IpHeader.write(memory, ip, bytes, TTL, IpProtocol.UDP, gateway, asker);
         UdpHeader.writeUnsummed(memory, udp, NameAnswer.PORT, port, bytes);
-        NameAnswer.complete(memory, ip, udp, bytes);
+        NameAnswer.setChecksum(memory, ip, udp, bytes);
         int index = batch.append(udp - ip + bytes);
         batch.setTransport(index, IpProtocol.UDP, udp);
         return index;
     }
 
-    private int write(Memory memory, int at, DnsResponder responder, byte @Nullable [] answer, int most) {
+    private int write(Memory memory, int at, DnsResponder responder, byte @Nullable [] answer, int maxLength) {
         if (answer == null) {
             memory.put(at, message);
             return responder.fail(memory, at, message.length);
         }
         memory.put(at, answer);
-        return Question.truncate(memory, at, answer.length, most);
+        return Question.truncate(memory, at, answer.length, maxLength);
     }
 }

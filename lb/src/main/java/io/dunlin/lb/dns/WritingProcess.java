@@ -14,37 +14,37 @@ import org.jspecify.annotations.Nullable;
  * @param proc {@code /proc}, except in tests
  */
 record WritingProcess(Path proc) {
-    private static final String BEGIN = "# written by process ";
+    private static final String PREFIX = "# written by process ";
 
     /**
      * Returns the marker line for the current process, or an empty string if the system does not provide the necessary
      * information.
      */
     String line() {
-        String place = place();
-        return place == null ? "" : BEGIN + ProcessHandle.current().pid() + place + "\n";
+        String pidScope = pidScope();
+        return pidScope == null ? "" : PREFIX + ProcessHandle.current().pid() + pidScope + "\n";
     }
 
     /** Returns whether the process that wrote the marker line has exited. */
-    boolean isGone(String line) {
-        String place = place();
-        if (place == null || !line.startsWith(BEGIN)) {
+    boolean hasExited(String line) {
+        String pidScope = pidScope();
+        if (pidScope == null || !line.startsWith(PREFIX)) {
             return false;
         }
-        String rest = line.substring(BEGIN.length()).strip();
+        String rest = line.substring(PREFIX.length()).strip();
         int end = rest.indexOf(' ');
         String pid = end < 0 ? "" : rest.substring(0, end);
         if (pid.isEmpty() || pid.length() > 10 || !pid.chars().allMatch(each -> each >= '0' && each <= '9')) {
             return false;
         }
-        String boot = place.substring(place.lastIndexOf(' '));
-        boolean isOfThisBoot = rest.endsWith(boot);
-        boolean isOfThisPlace = rest.substring(end).equals(place);
-        return !isOfThisBoot || isOfThisPlace && Files.notExists(proc.resolve(pid));
+        String boot = pidScope.substring(pidScope.lastIndexOf(' '));
+        boolean isSameBoot = rest.endsWith(boot);
+        boolean isSameScope = rest.substring(end).equals(pidScope);
+        return !isSameBoot || isSameScope && Files.notExists(proc.resolve(pid));
     }
 
     /** Returns a description of the PID namespace and the boot ID, or null if they are unavailable. */
-    private @Nullable String place() {
+    private @Nullable String pidScope() {
         try {
             Path namespace = Files.readSymbolicLink(proc.resolve("self/ns/pid"));
             String boot = Files.readString(proc.resolve("sys/kernel/random/boot_id"), StandardCharsets.US_ASCII);

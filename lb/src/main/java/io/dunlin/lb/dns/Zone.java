@@ -83,7 +83,7 @@ public final class Zone {
     @Nullable
     NameEntry find(DnsName name) {
         NameEntry found = names.find(name);
-        for (int i = 0; i < others.size() && (found == null || !found.standsForSomething()); i++) {
+        for (int i = 0; i < others.size() && (found == null || !found.isDefined()); i++) {
             NameEntry further = others.get(i).names.find(name);
             found = further == null ? found : further;
         }
@@ -168,10 +168,10 @@ public final class Zone {
          * @param backends the addresses of the healthy backends
          */
         public void putService(String name, List<IpAddress> vips, List<IpAddress> backends) {
-            disown(Kind.SERVICE, name);
+            removeReverse(Kind.SERVICE, name);
             put(Kind.SERVICE, name, vips);
             put(Kind.TASKS, TASKS + name, backends);
-            own(name, vips);
+            addReverse(name, vips);
         }
 
         /**
@@ -180,28 +180,28 @@ public final class Zone {
          * @param backends the addresses of the healthy backends
          */
         public void putRoundRobin(String name, List<IpAddress> backends) {
-            disown(Kind.SERVICE, name);
+            removeReverse(Kind.SERVICE, name);
             put(Kind.SERVICE, name, backends);
             put(Kind.TASKS, TASKS + name, backends);
         }
 
         /** Removes a service. Does nothing if there is no such service. */
         public void removeService(String name) {
-            disown(Kind.SERVICE, name);
+            removeReverse(Kind.SERVICE, name);
             put(Kind.SERVICE, name, null);
             put(Kind.TASKS, TASKS + name, null);
         }
 
         /** Adds or replaces an endpoint name. The list must contain the addresses of all endpoints with that name. */
         public void putEndpoint(String name, List<IpAddress> addresses) {
-            disown(Kind.ENDPOINT, name);
+            removeReverse(Kind.ENDPOINT, name);
             put(Kind.ENDPOINT, name, addresses);
-            own(name, addresses);
+            addReverse(name, addresses);
         }
 
         /** Removes an endpoint name. Does nothing if there is no such name. */
         public void removeEndpoint(String name) {
-            disown(Kind.ENDPOINT, name);
+            removeReverse(Kind.ENDPOINT, name);
             put(Kind.ENDPOINT, name, null);
         }
 
@@ -226,7 +226,7 @@ public final class Zone {
             };
         }
 
-        private void own(String name, List<IpAddress> addresses) {
+        private void addReverse(String name, List<IpAddress> addresses) {
             byte[] owner = qualified(name);
             if (owner.length != 0) {
                 addresses.forEach(address -> owners.put(ANY_SCOPE, address.high(), address.low(), owner));
@@ -236,15 +236,15 @@ public final class Zone {
         /**
          * Removes the reverse entries of a name's addresses, except those that have been reassigned to another name.
          */
-        private void disown(Kind kind, String name) {
+        private void removeReverse(Kind kind, String name) {
             Addresses before = names.get(DnsName.toLowerCase(DnsName.encode(name)), kind);
             if (before != null) {
                 byte[] owner = qualified(name);
-                before.all().forEach(address -> disown(address, owner));
+                before.all().forEach(address -> removeReverse(address, owner));
             }
         }
 
-        private void disown(IpAddress address, byte[] owner) {
+        private void removeReverse(IpAddress address, byte[] owner) {
             byte[] now = owners.get(ANY_SCOPE, address.high(), address.low());
             if (now != null && isSame(now, owner)) {
                 owners.remove(ANY_SCOPE, address.high(), address.low());

@@ -22,9 +22,9 @@ class DnsQueryPropertyTest {
             @ForAll @IntRange(min = 1, max = 40) int type,
             @ForAll boolean hasEdns) {
         String name = String.join(".", labels);
-        Message message = Asking.query(name, type);
+        Message message = TestDnsClient.query(name, type);
         if (hasEdns) {
-            Asking.edns(message, 0, 1400, 0);
+            TestDnsClient.edns(message, 0, 1400, 0);
         }
         byte[] bytes = message.toWire();
         var query = new DnsQuery();
@@ -39,7 +39,7 @@ class DnsQueryPropertyTest {
     }
 
     @Property(tries = 500)
-    void whatIsWrittenAnotherImplementationReadsAndWritesTheSame(
+    void responsesRoundTripThroughAnotherImplementation(
             @ForAll("labels") List<String> labels,
             @ForAll @IntRange(min = 512, max = 1500) int room,
             @ForAll boolean hasEdns)
@@ -47,11 +47,11 @@ class DnsQueryPropertyTest {
         String name = String.join(".", labels);
         Zone zone = Zone.of(ZoneSpec.named("n"))
                 .with(edit -> edit.putRoundRobin(name, Zones.addresses("10.0.0.1", "10.0.0.2", "fd00::1")));
-        Message message = Asking.query(name.toUpperCase(java.util.Locale.ROOT), RecordType.A);
+        Message message = TestDnsClient.query(name.toUpperCase(java.util.Locale.ROOT), RecordType.A);
         if (hasEdns) {
-            Asking.edns(message, 0, 4096, 0);
+            TestDnsClient.edns(message, 0, 4096, 0);
         }
-        byte[] bytes = new Asking(zone).bytes(message.toWire(), room);
+        byte[] bytes = new TestDnsClient(zone).bytes(message.toWire(), room);
         var answer = new Message(bytes);
         assertThat(answer.getSection(Section.ANSWER)).hasSize(2);
         // dnsjava compresses names in the same way, so re-encoding produces the same bytes.

@@ -14,8 +14,8 @@ import org.xbill.DNS.Message;
 class DnsResponderFuzzTest {
     private static final int ROOM = 1232;
 
-    private final Asking backend = new Asking(Zones.backend());
-    private final Asking internal = new Asking(Zones.internal());
+    private final TestDnsClient backend = new TestDnsClient(Zones.backend());
+    private final TestDnsClient internal = new TestDnsClient(Zones.internal());
 
     @FuzzTest
     void answersWhatCanBeAnswered(byte[] data) throws IOException {

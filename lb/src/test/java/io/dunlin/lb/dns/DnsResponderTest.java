@@ -1,6 +1,6 @@
 package io.dunlin.lb.dns;
 
-import static io.dunlin.lb.dns.Asking.texts;
+import static io.dunlin.lb.dns.TestDnsClient.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,17 +26,17 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 class DnsResponderTest {
-    private final Asking backend = new Asking(Zones.backend());
-    private final Asking internal = new Asking(Zones.internal());
+    private final TestDnsClient backend = new TestDnsClient(Zones.backend());
+    private final TestDnsClient internal = new TestDnsClient(Zones.internal());
 
     @Test
-    void answersAServiceWithItsVirtualAddressOfTheFamilyAskedFor() {
+    void resolvesAServiceToItsVipOfTheQueriedFamily() {
         assertThat(texts(backend.ask("web", Type.A))).containsExactly("10.0.0.100");
         assertThat(texts(backend.ask("web", Type.AAAA))).containsExactly("fd00:0:0:0:0:0:0:100");
     }
 
     @Test
-    void answersEveryNameWithTheNetworksNameBehindIt() {
+    void resolvesEveryNameWithTheNetworkSuffix() {
         for (String name : List.of("web", "tasks.web", "rr", "tasks.rr", "web.1", "web.2")) {
             assertThat(texts(backend.ask(name + ".backend", Type.A)))
                     .as(name)
@@ -52,7 +52,7 @@ class DnsResponderTest {
     }
 
     @Test
-    void namesEachBackendFirstInItsTurn() {
+    void rotatesTheOrderOfBackends() {
         List<List<String>> answers = IntStream.range(0, 6)
                 .mapToObj(i -> texts(backend.ask("rr", Type.A)))
                 .toList();
@@ -65,9 +65,9 @@ class DnsResponderTest {
     }
 
     @Test
-    void turnsOfOneNameDoNotDependOnThoseOfAnother() {
+    void rotatesEachNameIndependently() {
         var zone = Zones.backend().with(edit -> edit.putRoundRobin("two", Zones.addresses("10.0.0.31", "10.0.0.32")));
-        var asking = new Asking(zone);
+        var asking = new TestDnsClient(zone);
         List<String> first = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             first.add(texts(asking.ask("two", Type.A)).getFirst());
@@ -77,16 +77,17 @@ class DnsResponderTest {
     }
 
     @Test
-    void keepsTheTurnWhenTheZoneChanges() {
+    void keepsTheRotationWhenTheZoneChanges() {
         Zone zone = Zones.backend();
-        assertThat(texts(new Asking(zone).ask("rr", Type.A)).getFirst()).isEqualTo("10.0.0.21");
+        assertThat(texts(new TestDnsClient(zone).ask("rr", Type.A)).getFirst()).isEqualTo("10.0.0.21");
         Zone changed = zone.with(
                 edit -> edit.putRoundRobin("rr", Zones.addresses("10.0.0.21", "10.0.0.22", "10.0.0.23", "10.0.0.24")));
-        assertThat(texts(new Asking(changed).ask("rr", Type.A)).getFirst()).isEqualTo("10.0.0.22");
+        assertThat(texts(new TestDnsClient(changed).ask("rr", Type.A)).getFirst())
+                .isEqualTo("10.0.0.22");
     }
 
     @Test
-    void repeatsTheQuestionInTheCaseItWasAskedIn() {
+    void preservesTheCaseOfTheQuestion() {
         Message answer = backend.ask("wEb.BaCKend", Type.A);
         assertThat(answer.getQuestion().getName().toString()).isEqualTo("wEb.BaCKend.");
         assertThat(answer.getSection(Section.ANSWER).getFirst().getName().toString())
@@ -96,7 +97,7 @@ class DnsResponderTest {
     }
 
     @Test
-    void saysThatThereIsNoAddressOfTheOtherFamilyAndForHowLong() {
+    void returnsNoDataWithASoaForAMissingFamily() {
         Message answer = backend.ask("six", Type.A);
         assertThat(answer.getRcode()).isEqualTo(Rcode.NOERROR);
         assertThat(answer.getSection(Section.ANSWER)).isEmpty();
@@ -108,7 +109,7 @@ class DnsResponderTest {
     }
 
     @Test
-    void answersOtherTypesOfItsNamesWithNothing() {
+    void returnsNoDataForOtherRecordTypes() {
         for (int type : new int[] {Type.MX, Type.TXT, Type.SRV, Type.NS, Type.HTTPS, Type.PTR, Type.CNAME}) {
             Message answer = backend.ask("web", type);
             assertThat(answer.getRcode()).isEqualTo(Rcode.NOERROR);
@@ -118,7 +119,7 @@ class DnsResponderTest {
     }
 
     @Test
-    void givesWhoAsksForEverythingOneSetOfRecords() {
+    void answersAnyQueriesWithOneRecordSet() {
         assertThat(texts(backend.ask("web", Type.ANY))).containsExactly("10.0.0.100");
         assertThat(texts(backend.ask("six", Type.ANY))).containsExactly("fd00:0:0:0:0:0:0:6");
         assertThat(backend.ask("11.0.0.10.in-addr.arpa", Type.ANY).getSection(Section.ANSWER))
@@ -126,7 +127,7 @@ class DnsResponderTest {
     }
 
     @Test
-    void namesTheOwnersOfAddresses() {
+    void answersReverseQueries() {
         assertThat(owner("11.0.0.10.in-addr.arpa")).isEqualTo("Web.1.backend.");
         assertThat(owner("100.0.0.10.IN-ADDR.arpa")).isEqualTo("web.backend.");
         assertThat(owner("6.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.d.f.ip6.arpa"))
@@ -136,7 +137,7 @@ class DnsResponderTest {
     }
 
     @Test
-    void saysThatNobodyHasAnAddressOfItsOwnSubnets() {
+    void returnsNxdomainForAnUnassignedAddressInItsSubnets() {
         Message answer = backend.ask("77.0.0.10.in-addr.arpa", Type.PTR);
         assertThat(answer.getRcode()).isEqualTo(Rcode.NXDOMAIN);
         assertThat(answer.getSection(Section.AUTHORITY)).hasSize(1);
@@ -146,7 +147,7 @@ class DnsResponderTest {
     }
 
     @Test
-    void leavesAddressesOfOthersAndNamesLikeAddressesToOthers() {
+    void forwardsExternalAndMalformedReverseNames() {
         for (String name : List.of(
                 "1.1.0.10.in-addr.arpa",
                 "011.0.0.10.in-addr.arpa",
@@ -157,14 +158,18 @@ class DnsResponderTest {
                 "a.0.0.10.in-addr.arpa",
                 "g.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.d.f.ip6.arpa",
                 "0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.d.f.ip6.arpa")) {
-            assertThat(backend.outcome(Asking.query(name, Type.PTR))).as(name).isEqualTo(DnsResponder.ASK_UPSTREAM);
+            assertThat(backend.outcome(TestDnsClient.query(name, Type.PTR)))
+                    .as(name)
+                    .isEqualTo(DnsResponder.ASK_UPSTREAM);
         }
     }
 
     @Test
-    void leavesUnknownNamesToOthersUnlessTheNetworkIsInternal() {
+    void forwardsUnknownNamesUnlessTheNetworkIsInternal() {
         for (String name : List.of("example.com", "webb", "we", "xweb", "tasks.six", "web.frontend", "a.web")) {
-            assertThat(backend.outcome(Asking.query(name, Type.A))).as(name).isEqualTo(DnsResponder.ASK_UPSTREAM);
+            assertThat(backend.outcome(TestDnsClient.query(name, Type.A)))
+                    .as(name)
+                    .isEqualTo(DnsResponder.ASK_UPSTREAM);
             Message answer = internal.ask(name, Type.A);
             assertThat(answer.getRcode()).as(name).isEqualTo(Rcode.NXDOMAIN);
             assertThat(answer.getSection(Section.AUTHORITY)).hasSize(1);
@@ -173,13 +178,13 @@ class DnsResponderTest {
     }
 
     @Test
-    void saysThatRecursionIsAvailableWhereItIs() {
+    void setsRecursionAvailableUnlessTheNetworkIsInternal() {
         assertThat(backend.ask("web", Type.A).getHeader().getFlag(Flags.RA)).isTrue();
         assertThat(internal.ask("web", Type.A).getHeader().getFlag(Flags.RA)).isFalse();
     }
 
     @Test
-    void nameThatOthersEndWithExistsThoughItStandsForNothing() {
+    void anEmptyNonTerminalExists() {
         // NXDOMAIN for "1" would imply that web.1 does not exist either (RFC 8020).
         assertThat(internal.ask("1", Type.A).getRcode()).isEqualTo(Rcode.NOERROR);
         assertThat(internal.ask("1.backend", Type.A).getRcode()).isEqualTo(Rcode.NOERROR);
@@ -190,7 +195,7 @@ class DnsResponderTest {
     void namesOfAnotherNetworkAreNotAnswered() {
         var frontend = Zone.of(ZoneSpec.named("frontend").internal())
                 .with(edit -> edit.putEndpoint("probe", Zones.addresses("10.9.0.2")));
-        var asking = new Asking(frontend);
+        var asking = new TestDnsClient(frontend);
         assertThat(asking.ask("web", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
         assertThat(asking.ask("web.backend", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
         assertThat(asking.ask("probe.backend", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
@@ -198,12 +203,12 @@ class DnsResponderTest {
     }
 
     @Test
-    void repeatsIdAndFlagsOfTheQuery() {
-        Message query = Asking.query("web", Type.A);
+    void echoesTheIdAndFlagsOfTheQuery() {
+        Message query = TestDnsClient.query("web", Type.A);
         query.getHeader().setFlag(Flags.CD);
         query.getHeader().setFlag(Flags.AD);
         Header header = backend.ask(query).getHeader();
-        assertThat(header.getID()).isEqualTo(Asking.ID);
+        assertThat(header.getID()).isEqualTo(TestDnsClient.ID);
         assertThat(List.of(Flags.QR, Flags.AA, Flags.RD, Flags.CD)).allMatch(flag -> header.getFlag((int) flag));
         assertThat(header.getFlag(Flags.AD)).isFalse();
         query.getHeader().unsetFlag(Flags.RD);
@@ -211,10 +216,10 @@ class DnsResponderTest {
     }
 
     @Test
-    void answersLiveAsLongAsTheNetworkSays() {
+    void usesTheNetworksTtl() {
         var zone = Zone.of(ZoneSpec.named("n").ttlSeconds(77))
                 .with(edit -> edit.putEndpoint("e", Zones.addresses("10.0.0.2")));
-        assertThat(new Asking(zone)
+        assertThat(new TestDnsClient(zone)
                         .ask("e", Type.A)
                         .getSection(Section.ANSWER)
                         .getFirst()
@@ -229,37 +234,38 @@ class DnsResponderTest {
 
     @Test
     void answersEdnsWithEdns() {
-        Message answer = backend.ask(Asking.edns(Asking.query("web", Type.A), 0, 4096, ExtendedFlags.DO));
+        Message answer = backend.ask(TestDnsClient.edns(TestDnsClient.query("web", Type.A), 0, 4096, ExtendedFlags.DO));
         assertThat(answer.getOPT().getPayloadSize()).isEqualTo(1232);
         assertThat(answer.getOPT().getVersion()).isZero();
         assertThat(answer.getOPT().getFlags()).isEqualTo(ExtendedFlags.DO);
         assertThat(texts(answer)).containsExactly("10.0.0.100");
-        assertThat(backend.ask(Asking.query("web", Type.A)).getOPT()).isNull();
+        assertThat(backend.ask(TestDnsClient.query("web", Type.A)).getOPT()).isNull();
     }
 
     @Test
-    void knowsOneVersionOfEdns() {
-        Message answer = backend.ask(Asking.edns(Asking.query("web", Type.A), 1, 4096, 0));
+    void rejectsOtherEdnsVersions() {
+        Message answer = backend.ask(TestDnsClient.edns(TestDnsClient.query("web", Type.A), 1, 4096, 0));
         assertThat(answer.getRcode()).isEqualTo(Rcode.BADVERS);
         assertThat(answer.getOPT().getVersion()).isZero();
         assertThat(answer.getSection(Section.ANSWER)).isEmpty();
     }
 
     @Test
-    void twoOptRecordsAreNoQuery() {
-        Message query = Asking.edns(Asking.edns(Asking.query("web", Type.A), 0, 4096, 0), 0, 4096, 0);
+    void rejectsTwoOptRecords() {
+        Message query =
+                TestDnsClient.edns(TestDnsClient.edns(TestDnsClient.query("web", Type.A), 0, 4096, 0), 0, 4096, 0);
         assertThat(backend.ask(query).getRcode()).isEqualTo(Rcode.FORMERR);
     }
 
     @Test
     void otherOpcodesAreNotImplemented() {
         for (int opcode : new int[] {Opcode.IQUERY, Opcode.STATUS, Opcode.NOTIFY, Opcode.UPDATE, 6, 15}) {
-            Message query = Asking.query("web", Type.A);
+            Message query = TestDnsClient.query("web", Type.A);
             query.getHeader().setOpcode(opcode);
             Message answer = backend.ask(query);
             assertThat(answer.getRcode()).isEqualTo(Rcode.NOTIMP);
             assertThat(answer.getHeader().getOpcode()).isEqualTo(opcode);
-            assertThat(answer.getHeader().getID()).isEqualTo(Asking.ID);
+            assertThat(answer.getHeader().getID()).isEqualTo(TestDnsClient.ID);
         }
     }
 
@@ -275,27 +281,27 @@ class DnsResponderTest {
     }
 
     @Test
-    void severalQuestionsOrNoneAreNoQuery() throws Exception {
-        Message two = Asking.query("web", Type.A);
+    void requiresExactlyOneQuestion() throws Exception {
+        Message two = TestDnsClient.query("web", Type.A);
         two.addRecord(Record.newRecord(Name.fromString("rr."), Type.A, DClass.IN), Section.QUESTION);
         assertThat(backend.ask(two).getRcode()).isEqualTo(Rcode.FORMERR);
-        byte[] none = Asking.query("web", Type.A).toWire();
+        byte[] none = TestDnsClient.query("web", Type.A).toWire();
         none[5] = 0;
         assertThat(backend.ask(none).getRcode()).isEqualTo(Rcode.FORMERR);
     }
 
     @Test
     void aResponseIsNeverAnswered() {
-        Message response = Asking.query("web", Type.A);
+        Message response = TestDnsClient.query("web", Type.A);
         response.getHeader().setFlag(Flags.QR);
         assertThat(backend.outcome(response)).isEqualTo(DnsResponder.NO_ANSWER);
         assertThat(new DnsResponder().fail(Memory.of(new byte[600]), 0, 11)).isEqualTo(DnsResponder.NO_ANSWER);
     }
 
     @Test
-    void cutQueriesAreAnsweredAsSuchFromTheHeaderOn() {
-        byte[] query =
-                Asking.edns(Asking.query("web.backend", Type.A), 0, 1232, 0).toWire();
+    void rejectsTruncatedQueriesThatHaveAHeader() {
+        byte[] query = TestDnsClient.edns(TestDnsClient.query("web.backend", Type.A), 0, 1232, 0)
+                .toWire();
         for (int length = 0; length < query.length; length++) {
             byte[] cut = java.util.Arrays.copyOf(query, length);
             if (length < 12) {
@@ -307,14 +313,14 @@ class DnsResponderTest {
     }
 
     @Test
-    void compressedAndOverlongNamesAreNoQuestion() {
-        byte[] query = Asking.query("web", Type.A).toWire();
+    void rejectsCompressedAndOverlongQuestionNames() {
+        byte[] query = TestDnsClient.query("web", Type.A).toWire();
         query[12] = (byte) 0xc0; // A compression pointer to itself.
         query[13] = 12;
         assertThat(backend.ask(query).getRcode()).isEqualTo(Rcode.FORMERR);
         query[12] = 64; // Neither a valid length nor a pointer.
         assertThat(backend.ask(query).getRcode()).isEqualTo(Rcode.FORMERR);
-        assertThat(backend.outcome(Asking.query("a.".repeat(126) + "a", Type.A)))
+        assertThat(backend.outcome(TestDnsClient.query("a.".repeat(126) + "a", Type.A)))
                 .isEqualTo(DnsResponder.ASK_UPSTREAM); // 255 bytes
         byte[] tooLong = new byte[12 + 2 * 128 + 1 + 4];
         tooLong[5] = 1;
@@ -325,64 +331,64 @@ class DnsResponderTest {
     }
 
     @Test
-    void moreRecordsThanAnyQueryHasAreNoQuery() {
-        byte[] query = Asking.query("web", Type.A).toWire();
+    void rejectsTooManyRecords() {
+        byte[] query = TestDnsClient.query("web", Type.A).toWire();
         query[10] = (byte) 0xff;
         assertThat(backend.ask(query).getRcode()).isEqualTo(Rcode.FORMERR);
     }
 
     @Test
-    void saysWhenMoreBackendsThereAreThanFit() {
+    void setsTheTruncatedFlagWhenBackendsDoNotFit() {
         List<IpAddress> many = IntStream.range(0, 100)
                 .mapToObj(i -> IpAddress.ofIpv4(0x0a000000 + i))
                 .toList();
         Zone zone = Zones.backend().with(edit -> edit.putRoundRobin("many", many));
-        var asking = new Asking(zone);
+        var asking = new TestDnsClient(zone);
         Message small = asking.ask("many", Type.A);
         assertThat(small.getHeader().getFlag(Flags.TC)).isTrue();
         assertThat(small.toWire().length).isLessThanOrEqualTo(512);
         assertThat(small.getSection(Section.ANSWER)).hasSize((512 - 12 - 10) / 16);
-        Message larger = asking.ask(Asking.edns(Asking.query("many", Type.A), 0, 4096, 0));
+        Message larger = asking.ask(TestDnsClient.edns(TestDnsClient.query("many", Type.A), 0, 4096, 0));
         assertThat(larger.getHeader().getFlag(Flags.TC)).isTrue();
         assertThat(larger.getSection(Section.ANSWER)).hasSize((1232 - 12 - 10 - 11) / 16);
-        Message whole = asking.askStream(Asking.query("many", Type.A));
+        Message whole = asking.askStream(TestDnsClient.query("many", Type.A));
         assertThat(whole.getHeader().getFlag(Flags.TC)).isFalse();
         assertThat(whole.getSection(Section.ANSWER)).hasSize(100);
     }
 
     @Test
-    void overTcpTooGivesAsManyAsFit() {
+    void returnsAsManyRecordsAsFitOverTcp() {
         List<IpAddress> many = IntStream.range(0, 10_000)
                 .mapToObj(i -> IpAddress.ofIpv4(0x0a000000 + i))
                 .toList();
         Zone zone = Zones.backend().with(edit -> edit.putRoundRobin("many", many));
-        Message whole = new Asking(zone).askStream(Asking.query("many", Type.A));
+        Message whole = new TestDnsClient(zone).askStream(TestDnsClient.query("many", Type.A));
         assertThat(whole.getHeader().getFlag(Flags.TC)).isTrue();
         assertThat(whole.getSection(Section.ANSWER)).hasSize((65_535 - 12 - 10) / 16);
     }
 
     @Test
-    void serviceGoesBeforeAnEndpointOfItsName() {
+    void aServiceTakesPrecedenceOverAnEndpoint() {
         Zone zone = Zones.backend().with(edit -> edit.putEndpoint("web", Zones.addresses("10.0.0.50")));
-        assertThat(texts(new Asking(zone).ask("web", Type.A))).containsExactly("10.0.0.100");
+        assertThat(texts(new TestDnsClient(zone).ask("web", Type.A))).containsExactly("10.0.0.100");
         Zone without = zone.with(edit -> edit.removeService("web"));
-        assertThat(texts(new Asking(without).ask("web", Type.A))).containsExactly("10.0.0.50");
-        assertThat(new Asking(without).outcome(Asking.query("tasks.web", Type.A)))
+        assertThat(texts(new TestDnsClient(without).ask("web", Type.A))).containsExactly("10.0.0.50");
+        assertThat(new TestDnsClient(without).outcome(TestDnsClient.query("tasks.web", Type.A)))
                 .isEqualTo(DnsResponder.ASK_UPSTREAM);
     }
 
     @Test
     void serviceWithoutBackendsExists() {
         Zone zone = Zones.backend().with(edit -> edit.putRoundRobin("rr", List.of()));
-        Message answer = new Asking(zone).ask("rr", Type.A);
+        Message answer = new TestDnsClient(zone).ask("rr", Type.A);
         assertThat(answer.getRcode()).isEqualTo(Rcode.NOERROR);
         assertThat(answer.getSection(Section.ANSWER)).isEmpty();
     }
 
     @Test
-    void failsAQueryThatNobodyCouldAnswer() throws Exception {
-        byte[] query =
-                Asking.edns(Asking.query("example.com", Type.A), 0, 1232, 0).toWire();
+    void returnsServfailWhenNoUpstreamAnswers() throws Exception {
+        byte[] query = TestDnsClient.edns(TestDnsClient.query("example.com", Type.A), 0, 1232, 0)
+                .toWire();
         Memory memory = Memory.of(java.util.Arrays.copyOf(query, 512));
         int length = new DnsResponder().fail(memory, 0, query.length);
         var answer = new Message(memory.toArray(0, length));
@@ -393,7 +399,7 @@ class DnsResponderTest {
     }
 
     @Test
-    void writesTheBytesThatTheRfcSays() {
+    void matchesTheRfcWireFormat() {
         byte[] query = HexFormat.of()
                 .parseHex(
                         "abcd 0100 0001 0000 0000 0001 03576562 0762 61636b656e64 00 0001 0001 00 0029 1000 0000 8000 0000"
@@ -405,8 +411,8 @@ class DnsResponderTest {
     }
 
     @Test
-    void wantsRoomForTheLeastAnswer() {
-        byte[] query = Asking.query("web", Type.A).toWire();
+    void requiresABufferOfAtLeast512Bytes() {
+        byte[] query = TestDnsClient.query("web", Type.A).toWire();
         assertThatThrownBy(() -> backend.bytes(query, 511))
                 .hasMessageContaining("511")
                 .hasMessageContaining("512");

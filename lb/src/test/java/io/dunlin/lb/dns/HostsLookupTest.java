@@ -17,7 +17,7 @@ class HostsLookupTest {
         "hosts: files resolve[!UNAVAIL=return SUCCESS=continue], hosts: files dns",
         "hosts: resolve mymachines, hosts: dns"
     })
-    void asksTheServersInPlaceOfTheHostsDaemons(String line, String changed) {
+    void replacesHostDaemonsWithDns(String line, String changed) {
         String file = "# hosts: resolve\npasswd: files systemd\n%s\nnetworks: files\n";
         assertThat(HostsLookup.withoutDaemons(file.formatted(line))).isEqualTo(file.formatted(changed));
     }
@@ -32,12 +32,12 @@ class HostsLookupTest {
                 "hosts:",
                 "hosts: [ resolved"
             })
-    void leavesOthersAsTheyAre(String file) {
+    void leavesOtherFilesUnchanged(String file) {
         assertThat(HostsLookup.withoutDaemons(file)).isNull();
     }
 
     @Test
-    void theLastLineNeedsNoEnd() {
+    void theLastLineNeedsNoNewline() {
         assertThat(HostsLookup.withoutDaemons("hosts: resolve")).isEqualTo("hosts: dns");
     }
 }

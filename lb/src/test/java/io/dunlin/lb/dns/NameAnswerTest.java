@@ -39,7 +39,7 @@ class NameAnswerTest {
     }
 
     @Test
-    void queryBecomesItsAnswerToWhereItCameFrom() throws Exception {
+    void aQueryBecomesAResponseToItsSender() throws Exception {
         int i = packet(ipv4(query("web", Type.A)).ttl(1));
         assertThat(answer(i)).isEqualTo(ANSWERED);
         int ip = batch.start(i);
@@ -74,7 +74,7 @@ class NameAnswerTest {
     }
 
     @Test
-    void unknownNameIsForOthersAndThePacketAsItWas() {
+    void anUnknownNameIsLeftUnchangedForForwarding() {
         byte[] packet = ipv4(query("example.com", Type.A)).bytes();
         int i = append(packet);
         assertThat(answer(i)).isEqualTo(ASK_UPSTREAM);
@@ -82,7 +82,7 @@ class NameAnswerTest {
     }
 
     @Test
-    void takesAPartialChecksumAndWritesAWholeOne() throws Exception {
+    void acceptsAPartialChecksumAndWritesAFullOne() throws Exception {
         int i = packet(ipv4(query("web", Type.A)));
         int udp = batch.transport(i);
         UdpHeader.setChecksum(batch.memory(), udp, 0x1111); // An arbitrary partial checksum.
@@ -96,7 +96,7 @@ class NameAnswerTest {
     }
 
     @Test
-    void whatIsNoWholeQueryStaysAsItWas() {
+    void packetsThatAreNotCompleteQueriesAreUnchanged() {
         byte[] query = query("web", Type.A).toWire();
         byte[] response = query.clone();
         response[2] |= (byte) 0x80;
@@ -128,14 +128,14 @@ class NameAnswerTest {
     }
 
     @Test
-    void superPacketIsNoQuery() {
+    void aGsoPacketIsNotAQuery() {
         int i = packet(ipv4(query("web", Type.A)));
         batch.setSegmentSize(i, 8);
         assertThat(answer(i)).isEqualTo(NO_QUERY);
     }
 
     @Test
-    void answerFitsTheNetwork() throws Exception {
+    void theResponseFitsTheMtu() throws Exception {
         Zone many = Zones.backend()
                 .with(edit -> edit.putRoundRobin(
                         "many",
@@ -144,7 +144,7 @@ class NameAnswerTest {
                                 .toList()));
         for (int mtu : new int[] {576, 1000, 1450}) {
             batch.clear();
-            int i = packet(ipv4(Asking.edns(query("many", Type.A), 0, 4096, 0)));
+            int i = packet(ipv4(TestDnsClient.edns(query("many", Type.A), 0, 4096, 0)));
             assertThat(NameAnswer.answer(batch, i, mtu, responder, many)).isEqualTo(ANSWERED);
             assertThat(batch.length(i)).isLessThanOrEqualTo(mtu).isGreaterThan(Math.min(mtu, 1260) - 32);
             assertThat(message(i).getSection(Section.ANSWER)).isNotEmpty();
@@ -177,7 +177,7 @@ class NameAnswerTest {
     }
 
     private static Message query(String name, int type) {
-        return Asking.query(name, type);
+        return TestDnsClient.query(name, type);
     }
 
     private static Ipv4Packet ipv4(Message query) {

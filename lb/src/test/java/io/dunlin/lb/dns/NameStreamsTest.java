@@ -52,7 +52,7 @@ class NameStreamsTest {
     @Test
     void answersOneQueryOnAConnection() throws Exception {
         connect();
-        Reply reply = send(framed(Asking.query("web", Type.A)));
+        Reply reply = send(framed(TestDnsClient.query("web", Type.A)));
         assertThat(reply.acknowledged).isEqualTo(next);
         assertThat(message(reply.payload).getSection(Section.ANSWER)).hasSize(1);
         acknowledge(reply);
@@ -62,9 +62,9 @@ class NameStreamsTest {
     }
 
     @Test
-    void takesAQueryByteByByteAndTwoAtOnce() throws Exception {
+    void acceptsSplitAndPipelinedQueries() throws Exception {
         connect();
-        byte[] query = framed(Asking.query("web", Type.A));
+        byte[] query = framed(TestDnsClient.query("web", Type.A));
         for (int i = 0; i < query.length - 1; i++) {
             assertThat(send(new byte[] {query[i]}).payload).isEmpty();
         }
@@ -80,9 +80,9 @@ class NameStreamsTest {
     }
 
     @Test
-    void lostAnswerIsSentAgainWhenTheQueryIs() throws Exception {
+    void retransmitsTheResponseWhenTheQueryIsRetransmitted() throws Exception {
         connect();
-        byte[] query = framed(Asking.query("web", Type.A));
+        byte[] query = framed(TestDnsClient.query("web", Type.A));
         Reply lost = send(query);
         next -= query.length;
         Reply again = send(query);
@@ -92,10 +92,10 @@ class NameStreamsTest {
     }
 
     @Test
-    void longAnswerGoesAsFarAsThePeerHasRoom() throws Exception {
+    void aLongResponseRespectsThePeersWindow() throws Exception {
         connect();
         var all = new ByteArrayOutputStream();
-        Reply reply = send(framed(Asking.query("many", Type.A)));
+        Reply reply = send(framed(TestDnsClient.query("many", Type.A)));
         while (reply.payload.length > 0) {
             assertThat(reply.sequence).isEqualTo(seen);
             assertThat(reply.payload.length).isLessThanOrEqualTo(16 * 1410);
@@ -107,7 +107,7 @@ class NameStreamsTest {
     }
 
     @Test
-    void unknownConnectionIsResetUnlessItSaysNothing() {
+    void resetsAnUnknownConnectionExceptForAPureAck() {
         assertThat(segment(TcpHeader.FLAG_ACK, new byte[5]).flags & RST).isNotZero();
         assertThat(segment(TcpHeader.FLAG_FIN, new byte[0]).flags & RST).isNotZero();
         assertThat(segment(TcpHeader.FLAG_ACK, new byte[0]).outcome).isEqualTo(Outcome.TAKEN);
@@ -115,19 +115,20 @@ class NameStreamsTest {
     }
 
     @Test
-    void resetEndsAConnectionOnlyWhereItIsExpected() throws Exception {
+    void onlyAnExactResetClosesAConnection() throws Exception {
         connect();
         next += 5;
         segment(RST, new byte[0]);
         next -= 5;
-        assertThat(message(send(framed(Asking.query("web", Type.A))).payload).getRcode())
+        assertThat(message(send(framed(TestDnsClient.query("web", Type.A))).payload)
+                        .getRcode())
                 .isEqualTo(Rcode.NOERROR);
         segment(RST, new byte[0]);
         assertThat(send(new byte[1]).flags & RST).isNotZero();
     }
 
     @Test
-    void whatIsNoQueryEndsTheConnection() {
+    void aMessageThatIsNotAQueryClosesTheConnection() {
         connect();
         assertThat(send(new byte[] {0, 0}).flags & RST).isNotZero();
         assertThat(send(new byte[] {0, 0}).flags & RST)
@@ -142,16 +143,16 @@ class NameStreamsTest {
     }
 
     @Test
-    void acknowledgmentOfWhatWasNeverSentEndsTheConnection() {
+    void anAckOfUnsentDataClosesTheConnection() {
         connect();
         seen += 1;
         assertThat(send(new byte[1]).flags & RST).isNotZero();
     }
 
     @Test
-    void queryForOthersIsHandedOutAndItsAnswerSent() throws Exception {
+    void forwardsAnExternalQueryAndSendsItsResponse() throws Exception {
         connect();
-        byte[] query = framed(Asking.query("example.com", Type.A));
+        byte[] query = framed(TestDnsClient.query("example.com", Type.A));
         assertThat(send(query).outcome).isEqualTo(Outcome.ASK_UPSTREAM);
         NameStreams.Query asked = streams.takeQuery();
         assertThat(asked.message()).isEqualTo(Arrays.copyOfRange(query, 2, query.length));
@@ -173,7 +174,7 @@ class NameStreamsTest {
     }
 
     @Test
-    void floodOfConnectionsEndsTheQuietestOfItsOwn() throws Exception {
+    void aConnectionFloodEvictsTheFloodersIdlestConnection() throws Exception {
         connect();
         int kept = port;
         int keptSeen = seen;
@@ -199,7 +200,7 @@ class NameStreamsTest {
     }
 
     @Test
-    void aWorkloadHasOneShareForAllItsAddresses() throws Exception {
+    void aWorkloadHasOneLimitForAllItsAddresses() throws Exception {
         connect();
         int others = port;
         int othersSeen = seen;
@@ -213,7 +214,7 @@ class NameStreamsTest {
         port = others;
         seen = othersSeen;
         next = FIRST + 1;
-        assertThat(send(framed(Asking.query("web", Type.A))).flags & RST).isZero();
+        assertThat(send(framed(TestDnsClient.query("web", Type.A))).flags & RST).isZero();
     }
 
     @Test

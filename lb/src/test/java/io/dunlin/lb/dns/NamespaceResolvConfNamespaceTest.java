@@ -34,7 +34,7 @@ class NamespaceResolvConfNamespaceTest {
     private Path hostsLookup;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         Optional<String> obstacle = NamespaceLab.obstacle("getent", "dnsmasq", "gcc");
         assumeTrue(obstacle.isEmpty(), obstacle::get);
         lab = new NamespaceLab(1500).namespace(WORKLOAD);
@@ -45,7 +45,7 @@ class NamespaceResolvConfNamespaceTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (lab != null) {
             files.remove(namespace());
             lab.close();
@@ -78,7 +78,7 @@ class NamespaceResolvConfNamespaceTest {
             """;
 
     @Test
-    void namesAreAskedOfTheGatewayWhereTheHostAsksADaemon() throws IOException {
+    void namesResolveThroughTheGatewayEvenIfTheHostUsesADaemon() throws IOException {
         Path source = Files.writeString(directory.resolve("daemon.c"), HOSTS_DAEMON);
         String module = directory.resolve("libnss_resolve.so.2").toString();
         Program.run(NamespaceLab.SHORT, List.of("gcc", "-shared", "-fPIC", "-o", module, source.toString()))
@@ -90,7 +90,7 @@ class NamespaceResolvConfNamespaceTest {
 
         Path lookup = NamespaceResolvConf.ROOT.resolve(namespace()).resolve("nsswitch.conf");
         String ours = Files.readString(lookup);
-        InPlace.write(lookup, Files.readAllBytes(hostsLookup));
+        InPlaceWriter.write(lookup, Files.readAllBytes(hostsLookup));
         assertThat(getentWeb().status()).as("as the host has it").isEqualTo(2);
         Files.writeString(lookup, ours);
         assertThat(getentWeb().status()).isZero();
@@ -101,7 +101,7 @@ class NamespaceResolvConfNamespaceTest {
     }
 
     @Test
-    void programsThatRunSeeAChange() throws IOException {
+    void runningProgramsSeeAnUpdate() throws IOException {
         files.write(namespace(), Zones.addresses("10.0.0.1", "fd00::1"), List.of("example.com"));
         Path ready = directory.resolve("ready");
         Process program = lab.start(

@@ -22,7 +22,7 @@ class NamespaceResolvConfTest {
     private NamespaceResolvConf files;
 
     @BeforeEach
-    void begin() {
+    void setUp() {
         root = temporary.resolve("netns");
         files = files("node-01");
     }
@@ -37,7 +37,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void writesWhereNoneStandsAndLeavesNothingBehind() throws IOException {
+    void writesAMissingFileAndCleansUp() throws IOException {
         assertThat(write(files, "web1")).isEqualTo(Outcome.WRITTEN);
         assertThat(Files.readString(file("web1"))).isEqualTo("""
                         # dunlin node node-01
@@ -57,7 +57,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void fileOfOthersStays() throws IOException {
+    void keepsAForeignFile() throws IOException {
         put("web1", "nameserver 9.9.9.9\n");
         assertThat(write(files, "web1")).isEqualTo(Outcome.KEPT);
         files.remove("web1");
@@ -65,7 +65,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void fileOfAnotherNodeStays() throws IOException {
+    void keepsAnotherNodesFile() throws IOException {
         var other = files("node-011");
         assertThat(write(other, "web1")).isEqualTo(Outcome.WRITTEN);
         assertThat(write(files, "web1")).isEqualTo(Outcome.KEPT);
@@ -74,7 +74,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void linkAndDirectoryOfOthersStay() throws IOException {
+    void keepsForeignLinksAndDirectories() throws IOException {
         Path elsewhere = temporary.resolve("elsewhere");
         Files.writeString(elsewhere, "# dunlin node node-01\n");
         Files.createDirectories(root.resolve("web1"));
@@ -87,7 +87,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void whatItLeftBehindWhenItWasKilledIsItsOwnAgain() throws IOException {
+    void takesOverItsOwnFileAfterAKill() throws IOException {
         write(files, "web1"); // The file is not removed, as after a kill.
         var restarted = files("node-01");
         assertThat(write(restarted, "web1")).isEqualTo(Outcome.TAKEN_OVER);
@@ -109,7 +109,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void whateverNodeStartsNextRemovesWhatAKilledOneLeft() throws IOException {
+    void anyNodeRemovesTheFilesOfAKilledNode() throws IOException {
         WritingProcess process = processIn("1", "monday");
         Files.createDirectory(own(process));
         Files.createDirectories(root.resolve("web2"));
@@ -130,7 +130,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void whatAKilledNodeLeftIsHiddenAndBecomesItsNamespacesFileAgain() throws IOException {
+    void anAbandonedFileIsHiddenAndLaterReused() throws IOException {
         WritingProcess process = processIn("1", "monday");
         var killed = files("node-01", process);
         write(killed, "web1");
@@ -153,7 +153,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void aChangeIsSeenInTheSameFile() throws IOException {
+    void updatesTheFileInPlace() throws IOException {
         assertThat(files.change("web1", Zones.addresses("10.9.0.1"), List.of())).isFalse();
         write(files, "web1");
         Path seenByPrograms = Files.createLink(temporary.resolve("bound"), file("web1"));
@@ -174,7 +174,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void whereTheHostAsksADaemonTheNamespaceAsksItsServers() throws IOException {
+    void writesNsswitchConfIfTheHostUsesADaemon() throws IOException {
         Files.writeString(temporary.resolve("nsswitch.conf"), "passwd: files\nhosts: resolve [!UNAVAIL=return] dns\n");
         write(files, "web1");
         Path lookup = root.resolve("web1").resolve("nsswitch.conf");
@@ -195,7 +195,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void aFileFromBeforeARebootIsNobodysWhoeverHasThatProcessNumberNow() throws IOException {
+    void aFileFromBeforeARebootIsAbandonedEvenIfItsPidIsInUse() throws IOException {
         write(files("node-01", processIn("1", "monday")), "web1");
         WritingProcess later = processIn("1", "tuesday");
         Files.createDirectory(own(later));
@@ -206,7 +206,7 @@ class NamespaceResolvConfTest {
 
     /** However often the node is killed, the file that it takes over keeps its marker about the directory. */
     @Test
-    void whatItTakesOverDoesNotMakeADirectoryOfOthersItsOwn() throws IOException {
+    void takingOverAFileDoesNotClaimAForeignDirectory() throws IOException {
         Files.createDirectories(root.resolve("web1"));
         write(files, "web1");
         write(files, "web2");
@@ -229,7 +229,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void fileThatWasChangedMeanwhileStays() throws IOException {
+    void keepsAFileThatSomeoneElseModified() throws IOException {
         write(files, "web1");
         Files.writeString(file("web1"), "# dunlin node node-01\nnameserver 9.9.9.9\n");
         files.remove("web1");
@@ -237,7 +237,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void fileThatWasRemovedMeanwhileIsNoFailure() throws IOException {
+    void toleratesAFileThatSomeoneElseRemoved() throws IOException {
         write(files, "web1");
         Files.delete(file("web1"));
         files.remove("web1");
@@ -245,7 +245,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void directoryThatWasThereOrHasMoreInItStays() throws IOException {
+    void keepsAPreexistingOrNonEmptyDirectory() throws IOException {
         Files.createDirectories(root.resolve("web1"));
         write(files, "web1");
         files.remove("web1");
@@ -257,7 +257,7 @@ class NamespaceResolvConfTest {
     }
 
     @Test
-    void namesThatLeadElsewhereAreRefused() {
+    void rejectsNamesThatEscapeTheDirectory() {
         for (String name : List.of("", ".", "..", "../etc", "a/b", "/etc", "a\nb")) {
             assertThatThrownBy(() -> write(files, name))
                     .isInstanceOf(IllegalArgumentException.class)

@@ -17,40 +17,40 @@ import org.junit.jupiter.api.Test;
 
 /** Checks each version against a plain array, and checks that a change copies little data. */
 class PagesPropertyTest {
-    static final int SIZE = 4 * Pages.LEAST;
+    static final int SIZE = 4 * PagedArray.PAGE_SIZE;
     private static final int MANY = 100_000;
 
     /** Applies a sequence of changes at the given indexes, and publishes every tenth version. */
     @Property
-    void eachVersionStaysAsItWasPublished(@ForAll @Size(max = 200) List<@IntRange(max = SIZE - 1) Integer> places) {
-        var published = new ArrayList<Pages<Integer>>();
+    void publishedVersionsNeverChange(@ForAll @Size(max = 200) List<@IntRange(max = SIZE - 1) Integer> indexes) {
+        var published = new ArrayList<PagedArray<Integer>>();
         var models = new ArrayList<@Nullable Integer[]>();
         @Nullable Integer[] model = new @Nullable Integer[SIZE];
-        Pages.Edit<Integer> edit = Pages.<Integer>blank(SIZE).edit();
-        for (int i = 0; i < places.size(); i++) {
-            int place = places.get(i);
+        PagedArray.Edit<Integer> edit = PagedArray.<Integer>blank(SIZE).edit();
+        for (int i = 0; i < indexes.size(); i++) {
+            int place = indexes.get(i);
             Integer element = i % 3 == 0 ? null : Integer.valueOf(i);
             edit.put(place, element);
             model[place] = element;
             assertThat(edit.get(place)).isEqualTo(element);
             if (i % 10 == 0) {
-                Pages<Integer> version = edit.commit();
+                PagedArray<Integer> version = edit.commit();
                 published.add(version);
                 models.add(model.clone());
                 edit = version.edit();
             }
         }
         for (int version = 0; version < published.size(); version++) {
-            Pages<Integer> pages = published.get(version);
+            PagedArray<Integer> pages = published.get(version);
             assertThat(IntStream.range(0, pages.size()).mapToObj(pages::get)).containsExactly(models.get(version));
         }
     }
 
     @Test
-    void anEditThatIsCommittedWritesNoMore() {
-        Pages.Edit<Integer> edit = Pages.<Integer>blank(SIZE).edit();
+    void aCommittedEditRejectsWrites() {
+        PagedArray.Edit<Integer> edit = PagedArray.<Integer>blank(SIZE).edit();
         edit.put(7, 1);
-        Pages<Integer> published = edit.commit();
+        PagedArray<Integer> published = edit.commit();
         assertThatThrownBy(() -> edit.put(7, 2)).isInstanceOf(IndexOutOfBoundsException.class);
         assertThat(published.get(7)).isEqualTo(1);
     }

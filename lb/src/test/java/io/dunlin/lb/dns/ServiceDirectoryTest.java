@@ -26,7 +26,7 @@ class ServiceDirectoryTest {
             .backend(backend("web.2", "10.0.0.12"));
 
     @Test
-    void serviceIsInTheTableAndAnsweredAtOnce() {
+    void aServiceIsAddedToTheTableAndTheZoneTogether() {
         ServiceDirectory directory = EMPTY.with(edit -> edit.putService(WEB));
         assertThat(directory.table().service(BACKEND.value(), "web")).isEqualTo(WEB);
         assertThat(answers(directory, "web")).isEqualTo(1);
@@ -39,7 +39,7 @@ class ServiceDirectoryTest {
     }
 
     @Test
-    void backendsThatGetNoNewFlowsAreNoTasks() {
+    void theTasksNameListsOnlyHealthyBackends() {
         ServiceDirectory directory = EMPTY.with(edit -> edit.putService(WEB));
         Backend first = WEB.backends().getFirst();
         for (Backend bad : List.of(first.unhealthy(), first.draining(77))) {
@@ -52,7 +52,7 @@ class ServiceDirectoryTest {
     }
 
     @Test
-    void roundRobinNamesTheHealthyBackends() {
+    void roundRobinResolvesToTheHealthyBackends() {
         Service rr = WEB.dnsRoundRobin();
         ServiceDirectory directory = EMPTY.with(
                 edit -> edit.putService(rr.backend(rr.backends().getFirst().unhealthy())));
@@ -72,7 +72,7 @@ class ServiceDirectoryTest {
     }
 
     @Test
-    void zoneThatComesLateKnowsWhatWasThereBefore() {
+    void aZoneAddedLaterContainsExistingNames() {
         ServiceDirectory directory = EMPTY.with(edit -> {
             edit.putService(Service.named(FRONTEND, "shop").vip("10.1.0.100"));
             edit.putEndpoint(endpoint(FRONTEND, "cart", "10.1.0.7"));
@@ -92,7 +92,7 @@ class ServiceDirectoryTest {
     }
 
     @Test
-    void changeThatTheTableRefusesChangesNoName() {
+    void aRejectedChangeLeavesTheZoneUnchanged() {
         ServiceDirectory directory = EMPTY.with(edit -> edit.putService(WEB));
         assertThatThrownBy(() -> directory.with(edit -> {
                     edit.putEndpoint(endpoint(BACKEND, "probe", "10.0.0.7"));
@@ -127,6 +127,6 @@ class ServiceDirectoryTest {
         if (zone == null) {
             throw new AssertionError("no zone " + network);
         }
-        return new Asking(zone).ask(name, Type.A);
+        return new TestDnsClient(zone).ask(name, Type.A);
     }
 }

@@ -1,6 +1,6 @@
 package io.dunlin.lb.dns;
 
-import static io.dunlin.lb.dns.Asking.texts;
+import static io.dunlin.lb.dns.TestDnsClient.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.vxlan.wire.Cidr;
@@ -13,7 +13,7 @@ import org.xbill.DNS.Type;
 /** Tests DNS for a workload that is attached to several networks. */
 class SeveralNetworksTest {
     @Test
-    void aWorkloadInSeveralNetworksIsToldTheNamesOfAllThoseOfTheOneItAsksFirst() {
+    void resolvesNamesOfAllNetworksWithTheQueriedOneFirst() {
         Zone other = Zone.of(ZoneSpec.named("other").subnets(List.of(Cidr.parse("10.9.0.0/24"))))
                 .with(edit -> {
                     edit.putEndpoint("db", Zones.addresses("10.9.0.2"));
@@ -21,7 +21,7 @@ class SeveralNetworksTest {
                     edit.putEndpoint("1", Zones.addresses("10.9.0.4"));
                     edit.putEndpoint("web.1", Zones.addresses("10.9.0.3"));
                 });
-        var both = new Asking(Zones.backend().beside(List.of(other)));
+        var both = new TestDnsClient(Zones.backend().beside(List.of(other)));
         assertThat(texts(both.ask("db", Type.A))).containsExactly("10.9.0.2");
         assertThat(texts(both.ask("db.other", Type.A))).containsExactly("10.9.0.2");
         assertThat(texts(both.ask("web.1", Type.A))).containsExactly("10.0.0.11");
@@ -33,14 +33,14 @@ class SeveralNetworksTest {
     }
 
     @Test
-    void onlyWhoIsInInternalNetworksAloneIsRefusedNamesFromBeyond() {
+    void forwardsExternalNamesUnlessAllNetworksAreInternal() {
         Zone internalToo = Zone.of(ZoneSpec.named("other").internal());
-        assertThat(new Asking(Zones.internal().beside(List.of(internalToo)))
+        assertThat(new TestDnsClient(Zones.internal().beside(List.of(internalToo)))
                         .ask("example.org", Type.A)
                         .getRcode())
                 .isEqualTo(Rcode.NXDOMAIN);
-        assertThat(new Asking(Zones.internal().beside(List.of(Zones.backend())))
-                        .outcome(Asking.query("example.org", Type.A)))
+        assertThat(new TestDnsClient(Zones.internal().beside(List.of(Zones.backend())))
+                        .outcome(TestDnsClient.query("example.org", Type.A)))
                 .isEqualTo(DnsResponder.ASK_UPSTREAM);
     }
 }

@@ -15,7 +15,8 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Type;
 
 class UpstreamQueryTest {
-    private static final byte[] QUERY = Asking.query("example.com", Type.A).toWire();
+    private static final byte[] QUERY =
+            TestDnsClient.query("example.com", Type.A).toWire();
 
     private final PacketBatch batch = new PacketBatch(4, 65_535);
     private final DnsResponder responder = new DnsResponder();
@@ -52,7 +53,7 @@ class UpstreamQueryTest {
     }
 
     @Test
-    void queryThatNobodyAnsweredFails() throws Exception {
+    void anUnansweredQueryGetsServfail() throws Exception {
         UpstreamQuery query = take(Ipv4Packet.of("10.0.0.2", "10.0.0.1")
                 .carrying(Transport.udp(40_000, 53, QUERY))
                 .bytes());
@@ -60,11 +61,11 @@ class UpstreamQueryTest {
         int i = query.answer(batch, responder, null);
         var message = new Message(batch.memory().toArray(batch.start(i) + 28, batch.length(i) - 28));
         assertThat(message.getRcode()).isEqualTo(Rcode.SERVFAIL);
-        assertThat(message.getHeader().getID()).isEqualTo(Asking.ID);
+        assertThat(message.getHeader().getID()).isEqualTo(TestDnsClient.ID);
     }
 
     @Test
-    void answerThatDoesNotFitTheNetworkIsCut() throws Exception {
+    void anAnswerThatExceedsTheMtuIsTruncated() throws Exception {
         UpstreamQuery query = take(Ipv4Packet.of("10.0.0.2", "10.0.0.1")
                 .carrying(Transport.udp(40_000, 53, QUERY))
                 .bytes());

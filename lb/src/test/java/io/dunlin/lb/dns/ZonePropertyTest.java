@@ -94,14 +94,14 @@ class ZonePropertyTest {
     }
 
     @Property(tries = 300)
-    void answersWhatWasPut(@ForAll("changes") List<Change> changes) {
+    void matchesTheModel(@ForAll("changes") List<Change> changes) {
         Zone zone = Zone.of(ZoneSpec.named("n").internal());
         var model = new Model();
         for (Change change : changes) {
             zone = zone.with(change.toZone);
             change.toModel.accept(model);
         }
-        var asking = new Asking(zone);
+        var asking = new TestDnsClient(zone);
         for (String name : NAMES) {
             if (name.contains("..")) {
                 continue;
@@ -127,16 +127,17 @@ class ZonePropertyTest {
     }
 
     @Property(tries = 20)
-    void findsEachOfManyNamesAndNoneOfThoseThatLeft(@ForAll("sizes") int size) {
+    void findsEachOfManyNamesAndNoRemovedOnes(@ForAll("sizes") int size) {
         Zone full = Zone.of(ZoneSpec.named("n").internal())
                 .with(edit -> IntStream.range(0, size)
                         .forEach(i -> edit.putEndpoint("e" + i, List.of(IpAddress.ofIpv4(0x0a000000 + i)))));
         Zone half = full.with(
                 edit -> IntStream.range(0, size).filter(i -> i % 2 == 0).forEach(i -> edit.removeEndpoint("e" + i)));
-        var asking = new Asking(half);
+        var asking = new TestDnsClient(half);
         for (int i = 0; i < size; i++) {
             assertThat(asking.ask("e" + i, Type.A).getRcode()).isEqualTo(i % 2 == 0 ? Rcode.NXDOMAIN : Rcode.NOERROR);
-            assertThat(new Asking(full).ask("e" + i + ".n", Type.A).getRcode()).isEqualTo(Rcode.NOERROR);
+            assertThat(new TestDnsClient(full).ask("e" + i + ".n", Type.A).getRcode())
+                    .isEqualTo(Rcode.NOERROR);
         }
     }
 

@@ -156,8 +156,8 @@ public final class OverlayDatagramSocket implements AutoCloseable {
      * @throws SocketTimeoutException if no datagram arrives in time
      * @throws PortUnreachableException if the connected peer's port is closed
      */
-    public Datagram receive(Duration patience) throws IOException {
-        Deadline deadline = host.deadline(patience);
+    public Datagram receive(Duration timeout) throws IOException {
+        Deadline deadline = host.deadline(timeout);
         host.lock();
         try {
             while (true) {

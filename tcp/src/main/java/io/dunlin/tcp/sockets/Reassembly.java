@@ -23,22 +23,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class Reassembly {
     /** The maximum memory for fragments in bytes, equal to Linux's ipfrag_high_thresh. */
-    static final int MOST_WAITING = 4 << 20;
+    static final int MAX_BUFFERED_BYTES = 4 << 20;
 
     /** The reassembly timeout, equal to Linux's ipfrag_time. */
-    static final long PATIENCE = TimeUnit.SECONDS.toNanos(30);
+    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** The overhead charged per fragment, in bytes. */
-    private static final int EACH = 128;
+    private static final int FRAGMENT_OVERHEAD = 128;
 
     private static final int UNIT = 8;
     private static final int HOP_LIMIT = 64;
-    private static final int MOST_BYTES = 65_535;
+    private static final int MAX_PACKET = 65_535;
 
     /** The incomplete packets, oldest first. */
     private final Map<Id, Parts> packets = new LinkedHashMap<>();
 
-    private int waiting;
+    private int bufferedBytes;
 
     /** The key that identifies the fragments of one packet. */
     private record Id(Object scope, IpAddress from, IpAddress to, int protocol, int identification) {}
@@ -46,18 +46,18 @@ final class Reassembly {
     /** The fragments of one packet received so far, by offset. */
     private static final class Parts {
         private final NavigableMap<Integer, byte[]> parts = new TreeMap<>();
-        private final long began;
+        private final long startNanos;
         private int bytes;
 
         /** The total payload length, or 0 until the last fragment arrives. */
         private int length;
 
-        Parts(long began) {
-            this.began = began;
+        Parts(long startNanos) {
+            this.startNanos = startNanos;
         }
 
         int cost() {
-            return bytes + parts.size() * EACH;
+            return bytes + parts.size() * FRAGMENT_OVERHEAD;
         }
 
         /**
@@ -94,7 +94,7 @@ final class Reassembly {
      * @return the reassembled packet, or null if it is still incomplete or the fragment is invalid
      */
     synchronized @Nullable Memory add(Object scope, Memory packet, int bytes, long nowNanos) {
-        forgetOld(nowNanos);
+        expire(nowNanos);
         boolean isIpv4 = IpHeader.version(packet, 0) == 4;
         int header = isIpv4 ? Ipv4Header.headerLength(packet, 0) : Ipv6Header.LENGTH + Ipv6Extension.LENGTH;
         int total =
@@ -110,8 +110,8 @@ final class Reassembly {
                 ? (fragment & Ipv4Header.MORE_FRAGMENTS) == 0
                 : !Ipv6Extension.moreFragments(packet, Ipv6Header.LENGTH);
         int size = bytes - header;
-        int most = MOST_BYTES - (isIpv4 ? Ipv4Header.LENGTH : 0); // The length field of IPv6 excludes the header.
-        if (offset + size > most || !isLast && size % UNIT != 0) {
+        int maxPayload = MAX_PACKET - (isIpv4 ? Ipv4Header.LENGTH : 0); // The length field of IPv6 excludes the header.
+        if (offset + size > maxPayload || !isLast && size % UNIT != 0) {
             return null;
         }
         var id = new Id(
@@ -131,19 +131,19 @@ final class Reassembly {
             return null; // Ignore a duplicate.
         }
         if (!parts.isLegal(offset, data.length, isLast)) {
-            forget(id);
+            remove(id);
             return null;
         }
         parts.parts.put(offset, data);
         parts.bytes += data.length;
         parts.length = isLast ? offset + data.length : parts.length;
-        waiting += data.length + EACH;
+        bufferedBytes += data.length + FRAGMENT_OVERHEAD;
         if (parts.bytes == parts.length) {
-            forget(id);
+            remove(id);
             return whole(id, parts);
         }
-        while (waiting > MOST_WAITING) {
-            forget(packets.keySet().iterator().next());
+        while (bufferedBytes > MAX_BUFFERED_BYTES) {
+            remove(packets.keySet().iterator().next());
         }
         return null;
     }
@@ -155,25 +155,25 @@ final class Reassembly {
         return whole;
     }
 
-    private void forget(Id id) {
+    private void remove(Id id) {
         Parts gone = packets.remove(id);
-        waiting -= gone == null ? 0 : gone.cost();
+        bufferedBytes -= gone == null ? 0 : gone.cost();
     }
 
-    private void forgetOld(long nowNanos) {
+    private void expire(long nowNanos) {
         Iterator<Parts> all = packets.values().iterator();
         while (all.hasNext()) {
             Parts next = all.next();
-            if (nowNanos - next.began <= PATIENCE) {
+            if (nowNanos - next.startNanos <= TIMEOUT_NANOS) {
                 return;
             }
-            waiting -= next.cost();
+            bufferedBytes -= next.cost();
             all.remove();
         }
     }
 
     /** Returns the memory used by buffered fragments, in bytes. */
-    synchronized int waiting() {
-        return waiting;
+    synchronized int bufferedBytes() {
+        return bufferedBytes;
     }
 }

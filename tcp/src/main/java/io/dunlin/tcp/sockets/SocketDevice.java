@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SocketDevice implements PacketDevice, Outlet {
     /** The maximum number of bytes in one send call to the underlay, which is the payload limit of UDP over IPv4. */
-    private static final int MOST_AT_ONCE = 65_507;
+    private static final int MAX_SEND_BYTES = 65_507;
 
     /** An upper bound on the encapsulation overhead per packet: VXLAN (22 bytes) plus encryption (24 and 21 bytes). */
-    private static final int AROUND = 72;
+    private static final int ENCAPSULATION_OVERHEAD = 72;
 
-    private static final int MOST_BYTES = 65_535;
+    private static final int MAX_PACKET = 65_535;
 
     /** Senders of datagrams wait above this many queued bytes. It is a quarter of the queue, which leaves space for the fragments of the last datagram and for TCP. */
     private static final int CONGESTED_BYTES = 128 << 10;
@@ -35,10 +35,10 @@ final class SocketDevice implements PacketDevice, Outlet {
 
     private final MemoryDevice queue;
     private final SocketHost host;
-    private final int mostSegments;
+    private final int maxSegments;
 
     /** The buffer for a packet that is not in a batch. This field and the next two are guarded by the host's lock. */
-    private final Memory single = Memory.of(new byte[MOST_BYTES]);
+    private final Memory single = Memory.of(new byte[MAX_PACKET]);
 
     private final ByteBuffer singleBytes = single.segment().asByteBuffer();
 
@@ -58,20 +58,21 @@ final class SocketDevice implements PacketDevice, Outlet {
     SocketDevice(MemoryDevice queue, SocketHost host) {
         this.queue = queue;
         this.host = host;
-        this.mostSegments = Math.clamp(MOST_AT_ONCE / (queue.mtu() + AROUND), 1, PacketBatch.MAX_SEGMENTS);
+        this.maxSegments =
+                Math.clamp(MAX_SEND_BYTES / (queue.mtu() + ENCAPSULATION_OVERHEAD), 1, PacketBatch.MAX_SEGMENTS);
     }
 
     // ------------------------------------------------------------------ called by the host
 
     /** Signals the worker to poll this device. */
-    void call() {
+    void signalWorker() {
         isReady = true;
         worker.raise();
     }
 
     @Override
     public int segments() {
-        return open() == null || !loopback.hasSpaceForData() ? 0 : mostSegments;
+        return openBatch() == null || !loopback.hasSpaceForData() ? 0 : maxSegments;
     }
 
     LoopbackQueue loopback() {
@@ -83,25 +84,25 @@ final class SocketDevice implements PacketDevice, Outlet {
     }
 
     /** Returns the batch for the next packet, or null if the packet must go through the queue. */
-    private @Nullable PacketBatch open() {
+    private @Nullable PacketBatch openBatch() {
         return batch == null || batch.isFull() ? null : batch;
     }
 
     @Override
     public Memory memory() {
-        PacketBatch into = open();
+        PacketBatch into = openBatch();
         return into == null ? single : into.memory();
     }
 
     @Override
     public int start() {
-        PacketBatch into = open();
+        PacketBatch into = openBatch();
         return into == null ? 0 : into.nextStart();
     }
 
     @Override
     public void send(int bytes, int transport, int segment) {
-        PacketBatch into = open();
+        PacketBatch into = openBatch();
         Memory memory = memory();
         int ip = start();
         if (LoopbackQueue.isLoopback(memory, ip)) {

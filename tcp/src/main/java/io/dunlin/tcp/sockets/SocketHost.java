@@ -33,13 +33,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. A virtual thread that blocks on a socket does not pin its carrier thread.
  */
 public final class SocketHost implements AutoCloseable {
-    private static final long LONGEST_NAP = TimeUnit.SECONDS.toNanos(10);
+    private static final long MAX_SLEEP = TimeUnit.SECONDS.toNanos(10);
 
     /**
      * The minimum sleep of the timer thread, which bounds how late a timer fires. Under traffic, any thread that takes
      * the lock runs the expired timers, because waking the timer thread costs more than processing a packet.
      */
-    private static final long LEAST_NAP = TimeUnit.MILLISECONDS.toNanos(4);
+    private static final long MIN_SLEEP = TimeUnit.MILLISECONDS.toNanos(4);
 
     /**
      * The number of polls that guarantee a flush. The first may already have passed the queue, the second empties it,
@@ -74,7 +74,7 @@ public final class SocketHost implements AutoCloseable {
     private long asleepUntil;
 
     /** The time at which the lock was acquired. */
-    private long began;
+    private long lockedAt;
 
     /** The number of times that the worker has fetched packets. */
     private long polls;
@@ -153,18 +153,18 @@ public final class SocketHost implements AutoCloseable {
     /** Runs the timer thread, which fires the connections' timers while no packets arrive. */
     private void run() {
         while (!isDetached) {
-            LockSupport.parkNanos(nap());
+            LockSupport.parkNanos(scheduleSleep());
             lock();
             asleepUntil = 0;
             unlock();
         }
     }
 
-    private long nap() {
+    private long scheduleSleep() {
         lock.lock();
         try {
             long now = now();
-            asleepUntil = Math.clamp(tcp.due(), now + LEAST_NAP, now + LONGEST_NAP);
+            asleepUntil = Math.clamp(tcp.due(), now + MIN_SLEEP, now + MAX_SLEEP);
             return asleepUntil - now;
         } finally {
             lock.unlock();
@@ -216,11 +216,11 @@ public final class SocketHost implements AutoCloseable {
     }
 
     private void advanceTime() {
-        began = now();
-        if (tcp.due() <= began) {
-            tcp.tick(began);
+        lockedAt = now();
+        if (tcp.due() <= lockedAt) {
+            tcp.tick(lockedAt);
         } else {
-            tcp.at(began);
+            tcp.at(lockedAt);
         }
     }
 
@@ -244,7 +244,7 @@ public final class SocketHost implements AutoCloseable {
 
     /** Returns whether the timer thread has to wake up earlier than it planned to. */
     private boolean advanceAlarm() {
-        long due = Math.max(tcp.due(), began + LEAST_NAP);
+        long due = Math.max(tcp.due(), lockedAt + MIN_SLEEP);
         boolean isEarlier = due < asleepUntil;
         if (isEarlier) {
             asleepUntil = due;
@@ -261,7 +261,7 @@ public final class SocketHost implements AutoCloseable {
             LockSupport.unpark(thread);
         }
         if (worker) {
-            device.call();
+            device.signalWorker();
         }
     }
 
@@ -316,7 +316,7 @@ public final class SocketHost implements AutoCloseable {
     /** Waits while the device's queue is too full for another datagram, as a kernel does for a full send buffer. The caller holds the lock. */
     void awaitQueueSpace() throws InterruptedIOException {
         while (device.isCongested() && !isClosed) {
-            device.call();
+            device.signalWorker();
             observers++;
             try {
                 noDeadline().await(this, activity);
@@ -330,7 +330,7 @@ public final class SocketHost implements AutoCloseable {
     void flush(Deadline deadline) {
         long target = polls + POLLS_TO_FLUSH;
         while (polls < target && !isDetached && !deadline.isExpired()) {
-            device.call();
+            device.signalWorker();
             awaitActivity(deadline);
         }
     }

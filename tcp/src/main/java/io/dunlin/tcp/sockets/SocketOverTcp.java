@@ -157,13 +157,13 @@ final class SocketOverTcp extends SocketImpl {
         }
     }
 
-    private void adopt(TcpConnection mine) {
-        connection = mine;
-        address = mine.remoteAddress().toInetAddress();
-        port = mine.remotePort();
-        localport = mine.localPort();
-        mine.onChange(this::signal);
-        settings.applyTo(mine);
+    private void adopt(TcpConnection current) {
+        connection = current;
+        address = current.remoteAddress().toInetAddress();
+        port = current.remotePort();
+        localport = current.localPort();
+        current.onChange(this::signal);
+        settings.applyTo(current);
     }
 
     // ------------------------------------------------------------------ binding and listening
@@ -201,15 +201,15 @@ final class SocketOverTcp extends SocketImpl {
         host.lock();
         try {
             requireOpen();
-            TcpListener mine = listener;
-            if (mine == null) {
+            TcpListener current = listener;
+            if (current == null) {
                 throw new SocketException("Socket is not bound yet");
             }
             Deadline deadline = deadline(settings.timeoutMillis());
-            TcpConnection next = mine.accept();
+            TcpConnection next = current.accept();
             while (next == null) {
                 await(deadline, "Accept timed out");
-                next = mine.accept();
+                next = current.accept();
             }
             var accepted = (SocketOverTcp) socket;
             accepted.settings.inherit(settings);
@@ -223,11 +223,11 @@ final class SocketOverTcp extends SocketImpl {
 
     private TcpConnection connection() throws SocketException {
         requireOpen();
-        TcpConnection mine = connection;
-        if (mine == null) {
+        TcpConnection current = connection;
+        if (current == null) {
             throw new SocketException("Socket is not connected");
         }
-        return mine;
+        return current;
     }
 
     /** Describes a connection that broke after its handshake. Only {@code connect} throws the subclasses of {@link SocketException}. */
@@ -247,16 +247,16 @@ final class SocketOverTcp extends SocketImpl {
             if (hasReadEof) {
                 return -1; // The JDK also keeps returning -1 after close.
             }
-            TcpConnection mine = connection();
+            TcpConnection current = connection();
             Deadline deadline = deadline(settings.timeoutMillis());
             while (true) {
-                int taken = isInputShutdown ? -1 : mine.read(into, at, bytes);
+                int taken = isInputShutdown ? -1 : current.read(into, at, bytes);
                 if (taken != 0) {
                     hasReadEof = taken < 0;
                     return taken;
                 }
-                if (mine.state() == TcpState.CLOSED) {
-                    throw broken(mine, "Connection reset");
+                if (current.state() == TcpState.CLOSED) {
+                    throw broken(current, "Connection reset");
                 }
                 await(deadline, "Read timed out");
             }
@@ -302,11 +302,11 @@ final class SocketOverTcp extends SocketImpl {
     }
 
     private int writeSome(byte[] from, int at, int bytes) throws SocketException {
-        TcpConnection mine = connection();
-        if (isOutputShutdown || mine.state() == TcpState.CLOSED) {
-            throw broken(mine, "Broken pipe");
+        TcpConnection current = connection();
+        if (isOutputShutdown || current.state() == TcpState.CLOSED) {
+            throw broken(current, "Broken pipe");
         }
-        return mine.write(from, at, bytes);
+        return current.write(from, at, bytes);
     }
 
     @Override
@@ -323,8 +323,8 @@ final class SocketOverTcp extends SocketImpl {
     protected int available() throws IOException {
         host.lock();
         try {
-            TcpConnection mine = connection();
-            return isInputShutdown ? 0 : mine.available();
+            TcpConnection current = connection();
+            return isInputShutdown ? 0 : current.available();
         } finally {
             host.unlock();
         }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SocketRelay {
     /** The maximum number of buffers that a relay transfers in each direction before yielding to other relays. */
-    private static final int MOST_ROUNDS = 8;
+    private static final int MAX_ROUNDS = 8;
 
     /**
      * The keep-alive idle time for relayed connections. Probes are needed because the peer's RST may have been dropped
@@ -30,10 +30,10 @@ public final class SocketRelay {
     public static final Duration SILENCE = Duration.ofMinutes(1);
 
     /** The maximum number of bytes read from the socket before the connection is established. */
-    private static final int MOST_EARLY = 1 << 14;
+    private static final int MAX_EARLY_BYTES = 1 << 14;
 
     /** The heap used by the relay, its owner, the channel and its selection key, in bytes. */
-    private static final int OBJECTS = 1100;
+    private static final int OBJECT_OVERHEAD = 1100;
 
     private static final int MIN_OFFER = 1 << 14;
     private static final int MAX_OFFER = 1 << 20;
@@ -54,7 +54,7 @@ public final class SocketRelay {
     private int earlyTaken;
 
     /** Whether the socket reached end of stream before the connection was established. Guarded by the host's lock. */
-    private boolean isEndOwed;
+    private boolean isFinPending;
 
     /**
      * The number of peeked bytes that the socket has accepted. They are skipped the next time the host's lock is held,
@@ -72,16 +72,16 @@ public final class SocketRelay {
     private boolean isSocketFull;
 
     /** Whether the last peek drained the connection, so that nothing more is available until it changes. */
-    private boolean isReadOut;
+    private boolean isConnectionDrained;
 
     /** Whether the socket has been drained, and has not become ready since. */
-    private boolean isSocketRead;
+    private boolean isSocketDrained;
 
     /** Whether the connection's send buffer is full. Guarded by the host's lock. */
-    private boolean isWaitingForRoom;
+    private boolean isConnectionFull;
 
-    private boolean isSocketOver;
-    private boolean isConnectionOver;
+    private boolean isSocketEof;
+    private boolean isConnectionEof;
     private int operations;
 
     /**
@@ -113,7 +113,7 @@ public final class SocketRelay {
 
     /** Notifies the relay that the socket has become ready. */
     public void ready() {
-        isSocketRead = false;
+        isSocketDrained = false;
         isSocketFull = false;
     }
 
@@ -125,7 +125,7 @@ public final class SocketRelay {
         return connection.available() > 0
                 || connection.isEnded()
                 || connection.state() == TcpState.CLOSED
-                || (isWaitingForRoom || isEndOwed) && connection.isConnected() && connection.room() > 0;
+                || (isConnectionFull || isFinPending) && connection.isConnected() && connection.room() > 0;
     }
 
     /**
@@ -138,7 +138,7 @@ public final class SocketRelay {
     public boolean answer(TcpConnection connection, byte[] buffer) {
         int available = connection.available();
         boolean isAnswer = !isSocketFull && available > 0 && available <= buffer.length && !connection.isEnded();
-        if (!isAnswer || connection.state() == TcpState.CLOSED || isEndOwed) {
+        if (!isAnswer || connection.state() == TcpState.CLOSED || isFinPending) {
             return false;
         }
         int bytes = connection.peek(buffer, 0, buffer.length);
@@ -150,7 +150,7 @@ public final class SocketRelay {
         } finally {
             connection.skip(data.position());
         }
-        return connection.available() == 0 && !(isWaitingForRoom && connection.room() > 0);
+        return connection.available() == 0 && !(isConnectionFull && connection.room() > 0);
     }
 
     /**
@@ -173,24 +173,24 @@ public final class SocketRelay {
 
     /** Returns whether both sides have reached end of stream and all data has been relayed. */
     public boolean isOver() {
-        return isSocketOver && isConnectionOver;
+        return isSocketEof && isConnectionEof;
     }
 
     private boolean toSocket(TcpConnection connection, byte[] buffer) throws IOException {
-        for (int round = 0; round < MOST_ROUNDS; round++) {
-            int bytes = isConnectionOver ? 0 : peek(connection, buffer);
+        for (int round = 0; round < MAX_ROUNDS; round++) {
+            int bytes = isConnectionEof ? 0 : peek(connection, buffer);
             if (bytes == 0) {
                 return false;
             }
             if (bytes < 0) {
-                isConnectionOver = true;
+                isConnectionEof = true;
                 var _ = socket.shutdownOutput();
                 return false;
             }
             delivered = send(ByteBuffer.wrap(buffer, 0, bytes));
             isSocketFull = delivered < bytes;
             offer = isSocketFull ? Math.max(MIN_OFFER, delivered) : Math.min(MAX_OFFER, offer + delivered / 2);
-            if (isSocketFull || isReadOut) {
+            if (isSocketFull || isConnectionDrained) {
                 return false;
             }
         }
@@ -220,7 +220,7 @@ public final class SocketRelay {
             if (bytes == 0 && isClosed && connection.available() == 0) {
                 throw broken();
             }
-            isReadOut = bytes < wanted && !connection.isEnded() && !isClosed;
+            isConnectionDrained = bytes < wanted && !connection.isEnded() && !isClosed;
             return bytes;
         } finally {
             host.unlock();
@@ -241,27 +241,28 @@ public final class SocketRelay {
 
     /** Relays data from the socket to the connection. Returns {@code OP_READ} to wait for more data, or 0. */
     private int toConnection(TcpConnection connection, byte[] buffer) throws IOException {
-        int room = isSocketOver && early == null && delivered == NOT_PEEKED ? 0 : room(connection);
-        for (int round = 0; round < MOST_ROUNDS && !isSocketOver && !isSocketRead; round++) {
-            if (room == 0) {
+        int space = isSocketEof && early == null && delivered == NOT_PEEKED ? 0 : space(connection);
+        for (int round = 0; round < MAX_ROUNDS && !isSocketEof && !isSocketDrained; round++) {
+            if (space == 0) {
                 return 0; // Stop reading until the peer acknowledges some data.
             }
-            int wanted = Math.min(room, buffer.length);
+            int wanted = Math.min(space, buffer.length);
             int bytes = socket.read(ByteBuffer.wrap(buffer, 0, wanted));
-            isSocketRead = bytes < wanted; // After a short read, wait for readiness instead of paying for another read.
+            isSocketDrained =
+                    bytes < wanted; // After a short read, wait for readiness instead of paying for another read.
             if (bytes != 0) {
-                isSocketOver = bytes < 0;
-                room = write(connection, buffer, bytes);
+                isSocketEof = bytes < 0;
+                space = write(connection, buffer, bytes);
             }
         }
-        return isSocketOver ? 0 : SelectionKey.OP_READ;
+        return isSocketEof ? 0 : SelectionKey.OP_READ;
     }
 
-    private int room(TcpConnection connection) throws IOException {
+    private int space(TcpConnection connection) throws IOException {
         host.lock();
         try {
             skipDelivered(connection);
-            if (isConnectionOver && connection.state() == TcpState.CLOSED) {
+            if (isConnectionEof && connection.state() == TcpState.CLOSED) {
                 // The stream was complete before the reset, so let the kernel deliver what it has buffered.
                 socket.close();
                 throw broken();
@@ -269,7 +270,7 @@ public final class SocketRelay {
             if (early != null) {
                 begin(connection, early);
             }
-            return isSocketOver && early == null ? 0 : look(connection);
+            return isSocketEof && early == null ? 0 : writableBytes(connection);
         } finally {
             host.unlock();
         }
@@ -281,22 +282,22 @@ public final class SocketRelay {
         }
         if (connection.isConnected() && earlyTaken == bytes.length) {
             early = null;
-            if (isEndOwed) {
-                isEndOwed = false;
+            if (isFinPending) {
+                isFinPending = false;
                 connection.end();
             }
         }
-        connection.chargeOverhead(OBJECTS + (early == null ? 0 : bytes.length));
+        connection.chargeOverhead(OBJECT_OVERHEAD + (early == null ? 0 : bytes.length));
     }
 
     /** Returns how many bytes the connection accepts. The caller must hold the host's lock. */
-    private int look(TcpConnection connection) {
-        int room = connection.room();
+    private int writableBytes(TcpConnection connection) {
+        int space = connection.room();
         if (early != null) {
-            room = earlyTaken < early.length ? 0 : Math.min(room, Math.max(0, MOST_EARLY - early.length));
+            space = earlyTaken < early.length ? 0 : Math.min(space, Math.max(0, MAX_EARLY_BYTES - early.length));
         }
-        isWaitingForRoom = room == 0;
-        return room;
+        isConnectionFull = space == 0;
+        return space;
     }
 
     /**
@@ -312,7 +313,7 @@ public final class SocketRelay {
                 if (early == null) {
                     connection.end();
                 } else {
-                    isEndOwed = true;
+                    isFinPending = true;
                     begin(
                             connection,
                             early); // The handshake may have completed since room(), and then no change follows.
@@ -326,9 +327,9 @@ public final class SocketRelay {
                 early = Arrays.copyOf(early, before + bytes);
                 System.arraycopy(buffer, 0, early, before, bytes);
                 earlyTaken = before + taken;
-                connection.chargeOverhead(OBJECTS + early.length);
+                connection.chargeOverhead(OBJECT_OVERHEAD + early.length);
             }
-            return look(connection);
+            return writableBytes(connection);
         } finally {
             host.unlock();
         }

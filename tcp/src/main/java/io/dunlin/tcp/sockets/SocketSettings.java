@@ -43,7 +43,7 @@ final class SocketSettings {
             Map.entry(TCP_KEEPINTERVAL, 75),
             Map.entry(TCP_KEEPCOUNT, 9));
 
-    private static final Set<SocketOption<?>> OF_SERVERS =
+    private static final Set<SocketOption<?>> SERVER_OPTIONS =
             Set.of(SO_REUSEADDR, SO_RCVBUF, IP_TOS, TCP_KEEPIDLE, TCP_KEEPINTERVAL, TCP_KEEPCOUNT);
 
     private static final Map<Integer, SocketOption<?>> BY_NUMBER = Map.of(
@@ -71,7 +71,7 @@ final class SocketSettings {
     }
 
     Set<SocketOption<?>> supported() {
-        return isServer ? OF_SERVERS : DEFAULTS.keySet();
+        return isServer ? SERVER_OPTIONS : DEFAULTS.keySet();
     }
 
     /** Inherits the options of the listening socket, except for its timeout. */

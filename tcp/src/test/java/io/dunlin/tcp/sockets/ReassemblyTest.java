@@ -49,7 +49,7 @@ class ReassemblyTest {
         "fd00::1, fd00::2, 1280, 4000",
         "fd00::1, fd00::2, 1450, 65487"
     })
-    void fragmentsInAnyOrderAndTwiceMakeTheWhole(String from, String to, int mtu, int bytes) {
+    void reassemblesReorderedAndDuplicatedFragments(String from, String to, int mtu, int bytes) {
         for (int round = 0; round < 20; round++) {
             IpPacket packet = datagram(from, to, bytes);
             List<ByteBuffer> fragments = cut(packet, mtu, round);
@@ -60,18 +60,18 @@ class ReassemblyTest {
             }
             Memory whole = Objects.requireNonNull(add(fragments.getFirst(), round));
             assertThat(whole.toArray()).isEqualTo(packet.bytes().array());
-            assertThat(reassembly.waiting()).isZero();
+            assertThat(reassembly.bufferedBytes()).isZero();
         }
     }
 
     @Test
-    void fragmentsThatOverlapCostTheirPacket() {
+    void overlappingFragmentsDropThePacket() {
         IpPacket packet = datagram("10.0.0.1", "10.0.0.2", 4000);
         List<ByteBuffer> fragments = cut(packet, MTU, 1);
         List<ByteBuffer> others = cut(packet, 1000, 1);
         assertThat(add(fragments.getFirst(), 0)).isNull();
         assertThat(add(others.get(1), 0)).isNull();
-        assertThat(reassembly.waiting()).isZero();
+        assertThat(reassembly.bufferedBytes()).isZero();
     }
 
     @Test
@@ -87,10 +87,10 @@ class ReassemblyTest {
     void whatNeverGetsWholeIsForgotten() {
         for (int i = 0; i < 10_000; i++) {
             assertThat(add(first(i), 0)).isNull();
-            assertThat(reassembly.waiting()).isBetween(1, Reassembly.MOST_WAITING);
+            assertThat(reassembly.bufferedBytes()).isBetween(1, Reassembly.MAX_BUFFERED_BYTES);
         }
-        assertThat(add(first(-1), Reassembly.PATIENCE + 1)).isNull();
-        assertThat(reassembly.waiting()).isLessThan(2 * MTU);
+        assertThat(add(first(-1), Reassembly.TIMEOUT_NANOS + 1)).isNull();
+        assertThat(reassembly.bufferedBytes()).isLessThan(2 * MTU);
     }
 
     private ByteBuffer first(int identification) {
@@ -114,7 +114,7 @@ class ReassemblyTest {
                 Memory whole = reassembly.add(this, packet, bytes.length, i * 1000L);
                 assertThat(whole == null || whole.size() <= 65_575).isTrue();
             }
-            assertThat(reassembly.waiting()).isBetween(0, Reassembly.MOST_WAITING);
+            assertThat(reassembly.bufferedBytes()).isBetween(0, Reassembly.MAX_BUFFERED_BYTES);
         }
     }
 }

@@ -123,7 +123,7 @@ class SocketRelayTest {
     }
 
     @Test
-    void carriesBothWaysUntilBothHaveEnded() throws Exception {
+    void relaysBothDirectionsUntilBothAreClosed() throws Exception {
         byte[] question = noise(3_000_000, 1);
         byte[] answer = noise(3_000_000, 2);
         var heard = new byte[question.length];
@@ -168,7 +168,7 @@ class SocketRelayTest {
     }
 
     @Test
-    void passesOnAnEndThatCameWithTheLastBytes() throws IOException {
+    void propagatesAFinThatArrivedWithTheLastBytes() throws IOException {
         service.getOutputStream().write(new byte[] {1, 2, 3});
         service.shutdownOutput();
         await(() -> host.withTcp(_ -> connection.isEnded()));
@@ -183,22 +183,22 @@ class SocketRelayTest {
     }
 
     @Test
-    void saysThatTheServiceHasBrokenOff() throws IOException {
+    void reportsThatTheServiceAborted() throws IOException {
         assertThat(relay.carry(connection, buffer)).isFalse();
-        breakOff();
+        abortService();
         assertThatThrownBy(() -> relay.carry(connection, buffer)).isInstanceOf(IOException.class);
     }
 
     @Test
-    void saysThatTheServiceHasBrokenOffAfterItsEnd() throws IOException {
+    void reportsThatTheServiceAbortedAfterItsFin() throws IOException {
         service.shutdownOutput();
         await(() -> host.withTcp(_ -> connection.isEnded()));
         assertThat(relay.carry(connection, buffer)).isFalse();
-        breakOff();
+        abortService();
         assertThatThrownBy(() -> relay.carry(connection, buffer)).isInstanceOf(IOException.class);
     }
 
-    private void breakOff() throws IOException {
+    private void abortService() throws IOException {
         service.setSoLinger(true, 0);
         service.close();
         await(() -> host.withTcp(_ -> connection.state() == TcpState.CLOSED));

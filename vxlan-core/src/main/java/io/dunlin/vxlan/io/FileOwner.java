@@ -17,9 +17,9 @@ public final class FileOwner {
      */
     private static final Path STATUS = Path.of("/proc/self/status");
 
-    private static final String USERS = "Uid:";
+    private static final String UID_LABEL = "Uid:";
     /** The column of the filesystem UID, which follows the label and the real, effective and saved UIDs. */
-    private static final int OF_FILES = 4;
+    private static final int FILESYSTEM_UID_COLUMN = 4;
 
     private FileOwner() {}
 
@@ -59,8 +59,8 @@ public final class FileOwner {
             return Optional.empty();
         }
         return Files.readAllLines(STATUS).stream()
-                .filter(line -> line.startsWith(USERS))
-                .map(line -> line.split("\\s+", -1)[OF_FILES])
+                .filter(line -> line.startsWith(UID_LABEL))
+                .map(line -> line.split("\\s+", -1)[FILESYSTEM_UID_COLUMN])
                 .findFirst();
     }
 }

@@ -40,7 +40,7 @@ public final class MemoryDevice implements PacketDevice {
     private volatile int waitingReaders;
 
     /** The device that handles packets in place of the application, or null. */
-    private volatile @Nullable PacketDevice successor;
+    private volatile @Nullable PacketDevice delegate;
 
     private volatile boolean closed;
 
@@ -140,7 +140,7 @@ public final class MemoryDevice implements PacketDevice {
      */
     public void handOver(PacketDevice other) {
         other.signalTo(() -> worker.raise());
-        successor = other;
+        delegate = other;
         if (closed) {
             other.close();
         }
@@ -151,7 +151,7 @@ public final class MemoryDevice implements PacketDevice {
      * close the other device.
      */
     public void takeBack() {
-        successor = null;
+        delegate = null;
     }
 
     @Override
@@ -171,7 +171,7 @@ public final class MemoryDevice implements PacketDevice {
 
     @Override
     public boolean isReady() {
-        PacketDevice other = successor;
+        PacketDevice other = delegate;
         return !closed && (!outbound.isEmpty() || other != null && other.isReady());
     }
 
@@ -182,7 +182,7 @@ public final class MemoryDevice implements PacketDevice {
 
     @Override
     public int receive(PacketBatch batch) {
-        PacketDevice other = successor;
+        PacketDevice other = delegate;
         int known = batch.count();
         int received = receiveWritten(batch);
         try {
@@ -221,19 +221,19 @@ public final class MemoryDevice implements PacketDevice {
      */
     @Override
     public boolean takesSuperPackets(int protocol) {
-        PacketDevice other = successor;
+        PacketDevice other = delegate;
         return other != null && other.takesSuperPackets(protocol);
     }
 
     @Override
     public boolean takesPartialChecksums() {
-        PacketDevice other = successor;
+        PacketDevice other = delegate;
         return other != null && other.takesPartialChecksums();
     }
 
     @Override
     public void send(PacketBatch batch, int from, int to) {
-        PacketDevice other = successor;
+        PacketDevice other = delegate;
         if (other != null) {
             other.send(batch, from, to);
             traffic.received(batch, from, to);
@@ -289,7 +289,7 @@ public final class MemoryDevice implements PacketDevice {
 
     @Override
     public void close() {
-        PacketDevice other = successor;
+        PacketDevice other = delegate;
         if (other != null && !closed) {
             other.close();
         }

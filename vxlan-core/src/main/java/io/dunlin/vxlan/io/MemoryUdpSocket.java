@@ -11,13 +11,13 @@ import java.util.concurrent.ArrayBlockingQueue;
 /** A node's socket on a {@link MemoryUnderlay}. */
 final class MemoryUdpSocket implements UdpBatchSocket {
     /** The queue capacity in datagrams: a few megabytes, comparable to a real socket buffer. */
-    private static final int MOST_WAITING = 4096;
+    private static final int QUEUE_CAPACITY = 4096;
 
     private final MemoryUnderlay underlay;
     private final IpAddress address;
     private final InetSocketAddress local;
     private final DatagramGatherer datagrams = new DatagramGatherer();
-    private final Queue<Datagram> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
+    private final Queue<Datagram> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
     private volatile Signal worker = () -> {};
 
     private record Datagram(
@@ -51,7 +51,7 @@ final class MemoryUdpSocket implements UdpBatchSocket {
 
     @Override
     public boolean isReady() {
-        return !waiting.isEmpty();
+        return !queue.isEmpty();
     }
 
     @Override
@@ -61,7 +61,7 @@ final class MemoryUdpSocket implements UdpBatchSocket {
 
     /** Queues a datagram and returns false if the queue is full. Called on the sender's thread. */
     boolean offer(IpAddress from, byte[] bytes) {
-        boolean isTaken = waiting.offer(new Datagram(from, bytes));
+        boolean isTaken = queue.offer(new Datagram(from, bytes));
         worker.raise();
         return isTaken;
     }
@@ -70,7 +70,7 @@ final class MemoryUdpSocket implements UdpBatchSocket {
     public int receive(PacketBatch batch) {
         int count = 0;
         while (!batch.isFull()) {
-            Datagram datagram = waiting.poll();
+            Datagram datagram = queue.poll();
             if (datagram == null) {
                 return count;
             }

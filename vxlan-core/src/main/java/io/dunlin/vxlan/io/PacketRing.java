@@ -19,7 +19,7 @@ final class PacketRing implements AutoCloseable {
     private static final VarHandle TAIL;
     private static final int HEADER = Long.BYTES;
     private static final long SKIP = -1;
-    private static final int LARGEST_PACKET = 65_535;
+    private static final int MAX_PACKET = 65_535;
 
     static {
         try {
@@ -43,7 +43,7 @@ final class PacketRing implements AutoCloseable {
 
     /** @param bytes the capacity: a power of two, at least twice the maximum packet size */
     PacketRing(int bytes) {
-        if (Integer.bitCount(bytes) != 1 || bytes < 2 * (LARGEST_PACKET + HEADER)) {
+        if (Integer.bitCount(bytes) != 1 || bytes < 2 * (MAX_PACKET + HEADER)) {
             throw new IllegalArgumentException("invalid ring size of " + bytes
                     + " bytes: must be a power of two and hold two maximum-size packets");
         }
@@ -62,8 +62,8 @@ final class PacketRing implements AutoCloseable {
      */
     boolean offer(MemorySegment source, long head, int headLength, long body, int bodyLength) {
         int length = headLength + bodyLength;
-        if (length < 0 || length > LARGEST_PACKET) {
-            throw new IllegalArgumentException("packet of " + length + " bytes: expected at most " + LARGEST_PACKET);
+        if (length < 0 || length > MAX_PACKET) {
+            throw new IllegalArgumentException("packet of " + length + " bytes: expected at most " + MAX_PACKET);
         }
         long at = (long) TAIL.get(this); // plain: only the producer writes it
         int slot = (int) (at & bytes - 1);

@@ -62,12 +62,12 @@ public final class PacketBatch implements AutoCloseable {
     public static final int NO_PACKET = -1;
 
     /** The default number of received bytes at which a batch is full. */
-    private static final int ENOUGH_BYTES = 64 << 10;
+    private static final int DEFAULT_BYTE_LIMIT = 64 << 10;
 
-    private static final int MOST_BYTES = 64 << 20;
+    private static final int MAX_BYTE_LIMIT = 64 << 20;
 
     /** The maximum number of bytes that encryption adds before and after a segment's head and payload. */
-    private static final int SEALED_ROOM = 64;
+    private static final int MAX_ENCRYPTION_OVERHEAD = 64;
 
     private static final int NONE = -1;
 
@@ -88,7 +88,7 @@ public final class PacketBatch implements AutoCloseable {
     private int count;
     private int segments;
     private int headsUsed;
-    private int sideBySideUsed;
+    private int contiguousAreaUsed;
     private int bytes;
 
     private final int[] start;
@@ -112,12 +112,12 @@ public final class PacketBatch implements AutoCloseable {
     private final int[] checksumFrom;
     private final int[] checksumAt;
     private final int[] heads;
-    private final int[] cutInto;
+    private final int[] segmentCount;
     private final int[] headLength;
     private final int[] body;
     private final int[] cutPayload;
     /** The offset of each packet's first contiguous datagram, or {@link #NONE}. */
-    private final int[] sideBySide;
+    private final int[] contiguousStart;
 
     private final int[] fullDatagram;
     private final int[] lastDatagram;
@@ -139,7 +139,7 @@ public final class PacketBatch implements AutoCloseable {
      *     batch is full once the remaining capacity might not suffice for another slot.
      */
     public PacketBatch(int slots, int room, int capacity) {
-        this(slots, room, capacity, ENOUGH_BYTES);
+        this(slots, room, capacity, DEFAULT_BYTE_LIMIT);
     }
 
     /**
@@ -149,8 +149,9 @@ public final class PacketBatch implements AutoCloseable {
      *     remain, from 1 byte to 64 MiB
      */
     public PacketBatch(int slots, int room, int capacity, int enoughBytes) {
-        if (enoughBytes < 1 || enoughBytes > MOST_BYTES) {
-            throw new IllegalArgumentException("batch limit of " + enoughBytes + " bytes: expected 1 to " + MOST_BYTES);
+        if (enoughBytes < 1 || enoughBytes > MAX_BYTE_LIMIT) {
+            throw new IllegalArgumentException(
+                    "batch limit of " + enoughBytes + " bytes: expected 1 to " + MAX_BYTE_LIMIT);
         }
         if (slots < 1 || slots > 1024) {
             throw new IllegalArgumentException("batch of " + slots + " slots: expected 1 to 1024");
@@ -167,7 +168,7 @@ public final class PacketBatch implements AutoCloseable {
         this.capacity = capacity;
         this.enoughBytes = enoughBytes;
         this.slotSize = (HEADROOM + room + TAILROOM + 63) & ~63;
-        this.memory = Memory.allocate(sideBySideStart() + sideBySideRoom());
+        this.memory = Memory.allocate(contiguousAreaStart() + contiguousAreaSize());
         this.start = new int[capacity];
         this.length = new int[capacity];
         this.floor = new int[capacity];
@@ -184,11 +185,11 @@ public final class PacketBatch implements AutoCloseable {
         this.checksumFrom = new int[capacity];
         this.checksumAt = new int[capacity];
         this.heads = new int[capacity];
-        this.cutInto = new int[capacity];
+        this.segmentCount = new int[capacity];
         this.headLength = new int[capacity];
         this.body = new int[capacity];
         this.cutPayload = new int[capacity];
-        this.sideBySide = new int[capacity];
+        this.contiguousStart = new int[capacity];
         this.fullDatagram = new int[capacity];
         this.lastDatagram = new int[capacity];
         this.next = new int[capacity];
@@ -196,7 +197,7 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /** Returns the offset of the area for contiguous datagrams, which follows the slots and the segment heads. */
-    private int sideBySideStart() {
+    private int contiguousAreaStart() {
         return slots * slotSize + capacity * HEAD_ROOM;
     }
 
@@ -204,8 +205,8 @@ public final class PacketBatch implements AutoCloseable {
      * Returns the size of the area for contiguous datagrams: the batch's maximum payload plus the maximum overhead of
      * every segment.
      */
-    private int sideBySideRoom() {
-        return enoughBytes + room + capacity * (HEAD_ROOM + SEALED_ROOM);
+    private int contiguousAreaSize() {
+        return enoughBytes + room + capacity * (HEAD_ROOM + MAX_ENCRYPTION_OVERHEAD);
     }
 
     /** Returns the memory to which {@link #start} and all other offsets refer. */
@@ -267,7 +268,7 @@ public final class PacketBatch implements AutoCloseable {
         count = 0;
         segments = 0;
         headsUsed = 0;
-        sideBySideUsed = 0;
+        contiguousAreaUsed = 0;
         bytes = 0;
     }
 
@@ -348,7 +349,7 @@ public final class PacketBatch implements AutoCloseable {
         segmentSize[index] = 0;
         checksumFrom[index] = NONE;
         heads[index] = NONE;
-        sideBySide[index] = NONE;
+        contiguousStart[index] = NONE;
         next[index] = NO_PACKET;
         first[index] = index;
         return index;
@@ -586,7 +587,7 @@ public final class PacketBatch implements AutoCloseable {
         }
         heads[index] = slots * slotSize + headsUsed * HEAD_ROOM;
         headsUsed += count;
-        cutInto[index] = count;
+        segmentCount[index] = count;
         headLength[index] = headBytes;
         body[index] = start[index] + headers;
         cutPayload[index] = length[index] - headers;
@@ -601,14 +602,15 @@ public final class PacketBatch implements AutoCloseable {
      * @throws IllegalArgumentException if the datagrams are longer than encryption requires
      */
     public void laySideBySide(int index, int full, int last) {
-        int count = cutInto[index];
+        int count = segmentCount[index];
         int bytes = (count - 1) * full + last;
-        if (full - headLength[index] - segmentSize[index] > SEALED_ROOM || sideBySideUsed + bytes > sideBySideRoom()) {
+        if (full - headLength[index] - segmentSize[index] > MAX_ENCRYPTION_OVERHEAD
+                || contiguousAreaUsed + bytes > contiguousAreaSize()) {
             throw new IllegalArgumentException(
                     "cannot reserve contiguous space for " + count + " segments of " + full + " bytes");
         }
-        sideBySide[index] = sideBySideStart() + sideBySideUsed;
-        sideBySideUsed += bytes;
+        contiguousStart[index] = contiguousAreaStart() + contiguousAreaUsed;
+        contiguousAreaUsed += bytes;
         fullDatagram[index] = full;
         lastDatagram[index] = last;
     }
@@ -641,7 +643,7 @@ public final class PacketBatch implements AutoCloseable {
 
     /** Returns the number of datagrams sent for the packet, which is 1 unless it is segmented. */
     public int segments(int index) {
-        return isCut(index) ? cutInto[index] : 1;
+        return isCut(index) ? segmentCount[index] : 1;
     }
 
     /** Returns the offset of segment {@code k}'s head in {@link #memory()}. */
@@ -666,17 +668,17 @@ public final class PacketBatch implements AutoCloseable {
 
     /** Returns whether the packet is segmented and its datagrams are stored contiguously. */
     public boolean isSideBySide(int index) {
-        return sideBySide[index] != NONE;
+        return contiguousStart[index] != NONE;
     }
 
     /** Returns the offset of segment {@code k}'s datagram, for a packet whose datagrams are contiguous. */
     public int datagram(int index, int k) {
-        return sideBySide[index] + k * fullDatagram[index];
+        return contiguousStart[index] + k * fullDatagram[index];
     }
 
     /** Returns the length of segment {@code k}'s datagram, in bytes. */
     public int datagramLength(int index, int k) {
-        return k == cutInto[index] - 1 ? lastDatagram[index] : fullDatagram[index];
+        return k == segmentCount[index] - 1 ? lastDatagram[index] : fullDatagram[index];
     }
 
     /**
@@ -685,10 +687,10 @@ public final class PacketBatch implements AutoCloseable {
      */
     public int totalLength(int index) {
         if (isSideBySide(index)) {
-            return (cutInto[index] - 1) * fullDatagram[index] + lastDatagram[index];
+            return (segmentCount[index] - 1) * fullDatagram[index] + lastDatagram[index];
         }
         if (isCut(index)) {
-            return cutInto[index] * headLength[index] + cutPayload[index];
+            return segmentCount[index] * headLength[index] + cutPayload[index];
         }
         int total = 0;
         for (int part = index; part != NO_PACKET; part = next[part]) {

@@ -49,12 +49,12 @@ public final class Fragmenter {
      * @param payload the transport header with its final checksum, and the data; the position is not changed
      */
     public void cut(IpAddress from, IpAddress to, int protocol, ByteBuffer payload, Consumer<ByteBuffer> network) {
-        int inFront = IpHeader.length(from) + (from.isIpv4() ? 0 : Ipv6Extension.LENGTH);
-        int most = (mtu - inFront) & -UNIT;
+        int headerLength = IpHeader.length(from) + (from.isIpv4() ? 0 : Ipv6Extension.LENGTH);
+        int maxPayload = (mtu - headerLength) & -UNIT;
         int number = identification.getAndIncrement();
-        for (int offset = 0; offset < payload.remaining(); offset += most) {
-            int bytes = Math.min(most, payload.remaining() - offset);
-            var content = new byte[inFront + bytes];
+        for (int offset = 0; offset < payload.remaining(); offset += maxPayload) {
+            int bytes = Math.min(maxPayload, payload.remaining() - offset);
+            var content = new byte[headerLength + bytes];
             Memory fragment = Memory.of(content);
             boolean hasMore = offset + bytes < payload.remaining();
             if (from.isIpv4()) {
@@ -65,7 +65,7 @@ public final class Fragmenter {
                         fragment, 0, Ipv6Extension.LENGTH + bytes, HOP_LIMIT, Ipv6Extension.FRAGMENT, from, to);
                 Ipv6Extension.writeFragment(fragment, at, protocol, offset, hasMore, number);
             }
-            payload.get(payload.position() + offset, content, inFront, bytes);
+            payload.get(payload.position() + offset, content, headerLength, bytes);
             network.accept(ByteBuffer.wrap(content));
         }
     }

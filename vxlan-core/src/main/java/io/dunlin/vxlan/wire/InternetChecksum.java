@@ -17,7 +17,7 @@ public final class InternetChecksum {
     private static final long LOW_HALF = 0xffff_ffffL;
 
     /** The minimum length in bytes at which the loop outweighs its setup cost. */
-    private static final int LONG_ENOUGH = 128;
+    private static final int LOOP_THRESHOLD = 128;
 
     private InternetChecksum() {}
 
@@ -26,7 +26,7 @@ public final class InternetChecksum {
         long sum = 0;
         int at = from;
         int rest = bytes;
-        if (bytes >= LONG_ENOUGH) {
+        if (bytes >= LOOP_THRESHOLD) {
             sum = sumOfWords(memory.segment(), from, bytes >>> 3);
             at += bytes & ~7;
             rest = bytes & 7;

@@ -30,10 +30,10 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
         if (protocol < 0 || protocol > 255) {
             throw new IllegalArgumentException("protocol " + protocol + ": expected 0 to 255");
         }
-        int most = MAX_PACKET - IpHeader.length(source);
-        if (payload.remaining() > most) {
+        int maxPayload = MAX_PACKET - IpHeader.length(source);
+        if (payload.remaining() > maxPayload) {
             throw new IllegalArgumentException(
-                    "payload of " + payload.remaining() + " bytes: expected at most " + most);
+                    "payload of " + payload.remaining() + " bytes: expected at most " + maxPayload);
         }
         payload = payload.slice().asReadOnlyBuffer();
     }

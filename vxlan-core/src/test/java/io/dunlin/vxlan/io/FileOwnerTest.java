@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FileOwnerTest {
-    private static final int SOMEBODY = 54_321;
+    private static final int OTHER_UID = 54_321;
 
     @TempDir
     private Path directory;
 
     @Test
-    void theProcessAndRootAreNoStrangers() throws IOException {
+    void trustsRootAndTheProcessUser() throws IOException {
         assertThat(FileOwner.stranger(Files.createFile(directory.resolve("own"))))
                 .isEmpty();
         assertThat(FileOwner.stranger(Path.of("/"))).isEmpty();
@@ -24,13 +24,13 @@ class FileOwnerTest {
     }
 
     @Test
-    void namesAnybodyElse() throws IOException {
+    void reportsAnyOtherOwner() throws IOException {
         Path file = Files.createFile(directory.resolve("theirs"));
         try {
-            Files.setAttribute(file, "unix:uid", SOMEBODY);
+            Files.setAttribute(file, "unix:uid", OTHER_UID);
         } catch (IOException e) {
             assumeThat(e).as("only root gives files away").isNull();
         }
-        assertThat(FileOwner.stranger(file)).contains("" + SOMEBODY);
+        assertThat(FileOwner.stranger(file)).contains("" + OTHER_UID);
     }
 }

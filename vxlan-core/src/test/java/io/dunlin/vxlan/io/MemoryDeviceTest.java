@@ -80,7 +80,7 @@ class MemoryDeviceTest {
     }
 
     @Test
-    void saysSoWhenTheQueueIsFullAndTakesPacketsAgainAfterwards() {
+    void rejectsWritesOnlyWhileTheQueueIsFull() {
         int taken = 0;
         while (device.write(ByteBuffer.wrap(packet(60_000, 1)))) {
             taken++;
@@ -94,8 +94,8 @@ class MemoryDeviceTest {
     }
 
     @Test
-    void handsOutTheSegmentsOfASuperPacketThatWasCut() {
-        appendCut(40, 100, 250);
+    void deliversTheSegmentsOfAGsoPacket() {
+        appendSegmented(40, 100, 250);
         device.send(batch, 0, 1);
         assertThat(batch.isDropped(0)).isFalse();
         int[] payloads = {100, 100, 50};
@@ -110,10 +110,10 @@ class MemoryDeviceTest {
     }
 
     @Test
-    void dropsASuperPacketWhoseSegmentsDoNotAllFit() {
+    void dropsAGsoPacketWhoseSegmentsDoNotAllFit() {
         boolean dropped = false;
         for (int i = 0; i < 20 && !dropped; i++) {
-            appendCut(40, 1400, 60_000);
+            appendSegmented(40, 1400, 60_000);
             device.send(batch, 0, 1);
             dropped = batch.isDropped(0);
         }
@@ -130,7 +130,7 @@ class MemoryDeviceTest {
      * Appends a packet of incrementing bytes, split into segments of {@code size} bytes. Each 20-byte head starts with
      * its segment number.
      */
-    private void appendCut(int headers, int size, int payload) {
+    private void appendSegmented(int headers, int size, int payload) {
         batch.clear();
         var packet = new byte[headers + payload];
         for (int i = 0; i < packet.length; i++) {
@@ -146,7 +146,7 @@ class MemoryDeviceTest {
     }
 
     @Test
-    void dropsWhatNobodyReads() {
+    void dropsPacketsWhenTheReadQueueIsFull() {
         int sent = 0;
         do {
             send(packet(60_000, 1));
@@ -157,7 +157,7 @@ class MemoryDeviceTest {
     }
 
     @Test
-    void givesNothingToReadOfAPacketThatWasDroppedBefore() {
+    void skipsDroppedPackets() {
         batch.append(40);
         batch.drop(0, DropReason.MARTIAN);
         device.send(batch, 0, 1);
@@ -165,7 +165,7 @@ class MemoryDeviceTest {
     }
 
     @Test
-    void refusesWhatIsNoPacketAndKeepsWhatDoesNotFitTheBuffer() {
+    void rejectsOversizedWritesAndKeepsAPacketThatDoesNotFitTheBuffer() {
         assertThatThrownBy(() -> device.write(ByteBuffer.allocate(65_536)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("packet of 65536 bytes: expected at most 65535");
@@ -181,7 +181,7 @@ class MemoryDeviceTest {
     }
 
     @Test
-    void returnsZeroWhenNothingCameInTime() throws InterruptedException {
+    void returnsZeroOnTimeout() throws InterruptedException {
         assertThat(device.read(ByteBuffer.allocate(1450), Duration.ofMillis(1))).isZero();
         assertThat(device.read(ByteBuffer.allocate(1450), Duration.ZERO)).isZero();
     }
@@ -216,7 +216,7 @@ class MemoryDeviceTest {
     }
 
     @Test
-    void endsAReadThatWaitsWhenItIsClosed() {
+    void closeFailsABlockedRead() {
         var read = new FutureTask<>(() -> device.read(ByteBuffer.allocate(1450), LONG));
         var thread = Thread.ofPlatform().daemon().start(read);
         awaitWaiting(thread);

@@ -99,7 +99,7 @@ class PacketRingTest {
     }
 
     @Test
-    void refusesSizesThatCannotBe() {
+    void rejectsInvalidSizes() {
         assertThatThrownBy(() -> new PacketRing(100_000))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(

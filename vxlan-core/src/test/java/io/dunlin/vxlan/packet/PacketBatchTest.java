@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PacketBatchTest {
     private static final int SLOTS = 3;
-    private static final int ROOM = 600;
+    private static final int MAX_PACKET = 600;
 
     @ParameterizedTest
     @ValueSource(ints = {0, -1, 1025, Integer.MAX_VALUE})
@@ -34,20 +34,20 @@ class PacketBatchTest {
     @ValueSource(ints = {130, 0, -1, 16_385, Integer.MAX_VALUE})
     void refusesACapacityOutOfRange(int capacity) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new PacketBatch(SLOTS, ROOM, capacity))
+                .isThrownBy(() -> new PacketBatch(SLOTS, MAX_PACKET, capacity))
                 .withMessage("batch of 3 slots for " + capacity + " packets: expected 131 to 16384");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {575, 0, -1, 65_536, Integer.MAX_VALUE})
-    void refusesARoomOutOfRange(int room) {
+    void refusesAPacketSizeOutOfRange(int room) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new PacketBatch(1, room))
                 .withMessage("batch for packets of " + room + " bytes: expected 576 to 65535");
     }
 
     @Test
-    void takesTheSmallestAndTheLargest() {
+    void acceptsTheMinimumAndMaximumSizes() {
         try (var smallest = new PacketBatch(1, 576);
                 var largest = new PacketBatch(1024, 65_535)) {
             assertThat(smallest.slots()).isEqualTo(1);
@@ -59,7 +59,7 @@ class PacketBatchTest {
     }
 
     @Test
-    void receivesEachPacketOnACacheLineWithItsRoomBehindIt() {
+    void alignsEachSlotToACacheLineWithSpaceForAFullPacket() {
         try (var batch = new PacketBatch(SLOTS, 577)) {
             assertThat(batch.memory().address() % 64).isZero();
             for (int i = 0; i < SLOTS; i++) {
@@ -75,7 +75,7 @@ class PacketBatchTest {
 
     @Test
     void countsItsPacketsUntilItIsFull() {
-        try (var batch = new PacketBatch(SLOTS, ROOM)) {
+        try (var batch = new PacketBatch(SLOTS, MAX_PACKET)) {
             for (int i = 0; i < SLOTS; i++) {
                 assertThat(batch.count()).isEqualTo(i);
                 assertThat(batch.isFull()).isFalse();
@@ -93,22 +93,22 @@ class PacketBatchTest {
     }
 
     @Test
-    void refusesAPacketLargerThanItsRoom() {
-        try (var batch = new PacketBatch(1, ROOM)) {
-            for (int bytes : new int[] {-1, ROOM + 1, Integer.MAX_VALUE, Integer.MIN_VALUE}) {
+    void refusesAPacketLargerThanItsSlot() {
+        try (var batch = new PacketBatch(1, MAX_PACKET)) {
+            for (int bytes : new int[] {-1, MAX_PACKET + 1, Integer.MAX_VALUE, Integer.MIN_VALUE}) {
                 assertThatIllegalArgumentException()
                         .isThrownBy(() -> batch.append(bytes))
                         .withMessage("packet of " + bytes + " bytes exceeds the slot size of 600");
             }
             assertThat(batch.count()).isZero();
-            batch.append(ROOM);
-            assertThat(batch.length(0)).isEqualTo(ROOM);
+            batch.append(MAX_PACKET);
+            assertThat(batch.length(0)).isEqualTo(MAX_PACKET);
         }
     }
 
     @Test
     void growsAtTheFrontByItsHeadroomAndNoFurther() {
-        try (var batch = new PacketBatch(SLOTS, ROOM)) {
+        try (var batch = new PacketBatch(SLOTS, MAX_PACKET)) {
             for (int i = 0; i < SLOTS; i++) {
                 int index = batch.append(100);
                 assertThat(batch.prepend(index, PacketBatch.HEADROOM)).isEqualTo(batch.slotStart(index) - 128);
@@ -126,7 +126,7 @@ class PacketBatchTest {
 
     @Test
     void shrinksAtTheFrontDownToNothing() {
-        try (var batch = new PacketBatch(1, ROOM)) {
+        try (var batch = new PacketBatch(1, MAX_PACKET)) {
             batch.append(100);
             assertThat(batch.strip(0, 14)).isEqualTo(batch.slotStart(0) + 14);
             assertThat(batch.length(0)).isEqualTo(86);
@@ -143,10 +143,10 @@ class PacketBatchTest {
 
     @Test
     void growsAtTheEndByItsTailroomAndNeverIntoTheNextSlot() {
-        try (var batch = new PacketBatch(SLOTS, ROOM)) {
+        try (var batch = new PacketBatch(SLOTS, MAX_PACKET)) {
             for (int i = 0; i < SLOTS; i++) {
-                int index = batch.append(ROOM);
-                batch.resize(index, ROOM + PacketBatch.TAILROOM);
+                int index = batch.append(MAX_PACKET);
+                batch.resize(index, MAX_PACKET + PacketBatch.TAILROOM);
                 assertThat(batch.length(index)).isEqualTo(664);
                 int most = batch.slotStart(1) - batch.slotStart(0) - PacketBatch.HEADROOM;
                 batch.resize(index, most);
@@ -165,7 +165,7 @@ class PacketBatchTest {
 
     @Test
     void keepsTheFirstReasonOfADrop() {
-        try (var batch = new PacketBatch(2, ROOM)) {
+        try (var batch = new PacketBatch(2, MAX_PACKET)) {
             batch.append(1);
             batch.append(2);
             assertThat(batch.isDropped(0)).isFalse();
@@ -180,8 +180,8 @@ class PacketBatchTest {
     }
 
     @Test
-    void forgetsAllOfAPacketWhenItsSlotIsUsedAgain() {
-        try (var batch = new PacketBatch(1, ROOM)) {
+    void resetsPacketStateWhenASlotIsReused() {
+        try (var batch = new PacketBatch(1, MAX_PACKET)) {
             batch.append(10);
             batch.setFlow(0, 7);
             batch.setPeer(0, 8, 9);
@@ -205,8 +205,8 @@ class PacketBatchTest {
     }
 
     @Test
-    void letsGoOfItsMemoryWhenClosed() {
-        var batch = new PacketBatch(1, ROOM);
+    void releasesItsMemoryWhenClosed() {
+        var batch = new PacketBatch(1, MAX_PACKET);
         int packet = batch.start(batch.append(1));
         assertThat(batch.memory().u8(packet)).isZero();
         batch.close();
@@ -219,13 +219,13 @@ class PacketBatchTest {
      */
     @Property
     void keepsEachPacketInItsOwnSlot(@ForAll("steps") List<Step> steps) {
-        try (var batch = new PacketBatch(SLOTS, ROOM)) {
+        try (var batch = new PacketBatch(SLOTS, MAX_PACKET)) {
             var model = new byte[SLOTS][];
             var front = new int[SLOTS]; // the headroom left before each packet
             int slot = batch.slotStart(1) - batch.slotStart(0);
             for (int i = 0; i < SLOTS; i++) {
-                batch.append(ROOM);
-                model[i] = new byte[ROOM];
+                batch.append(MAX_PACKET);
+                model[i] = new byte[MAX_PACKET];
                 front[i] = PacketBatch.HEADROOM;
             }
             byte fill = 0;

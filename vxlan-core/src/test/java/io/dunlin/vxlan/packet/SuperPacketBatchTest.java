@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * GRO packets.
  */
 class SuperPacketBatchTest {
-    private static final int ROOM = 65_535;
+    private static final int MAX_PACKET = 65_535;
 
     private static byte[] bytes(PacketBatch batch, int at, int length) {
         return batch.memory().toArray(at, length);
@@ -38,8 +38,8 @@ class SuperPacketBatchTest {
         "128, 1, 128, 1",
         "65535, 512, 128, 511"
     })
-    void takesAReceiveAsPacketsSideBySide(int bytes, int size, int packets, int last) {
-        try (var batch = new PacketBatch(2, ROOM)) {
+    void splitsAReceiveIntoContiguousPackets(int bytes, int size, int packets, int last) {
+        try (var batch = new PacketBatch(2, MAX_PACKET)) {
             assertThat(batch.append(bytes, size)).isZero();
             assertThat(batch.count()).isEqualTo(packets);
             assertThat(batch.slotsUsed()).isEqualTo(1);
@@ -57,8 +57,8 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void dropsWhatIsBeyond128PacketsOfOneReceive() {
-        try (var batch = new PacketBatch(1, ROOM)) {
+    void dropsPacketsBeyond128InOneReceive() {
+        try (var batch = new PacketBatch(1, MAX_PACKET)) {
             batch.append(12_801, 100);
             assertThat(batch.count()).isEqualTo(128);
             assertThat(batch.isDropped(126)).isFalse();
@@ -72,7 +72,7 @@ class SuperPacketBatchTest {
 
     @Test
     void keepsNeighboursInOneSlotApart() {
-        try (var batch = new PacketBatch(1, ROOM)) {
+        try (var batch = new PacketBatch(1, MAX_PACKET)) {
             batch.append(300, 100);
             batch.prepend(0, PacketBatch.HEADROOM);
             for (int i : new int[] {1, 2}) {
@@ -94,8 +94,8 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void movesAPacketBackWhereAnotherLiesBeforeIt() {
-        try (var batch = new PacketBatch(1, ROOM)) {
+    void movesAPacketToMakeHeadroomAfterItsNeighbour() {
+        try (var batch = new PacketBatch(1, MAX_PACKET)) {
             for (int i = 0; i < 300; i++) {
                 batch.memory().u8(batch.nextStart() + i, i);
             }
@@ -126,9 +126,9 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void movesNoPacketThatHasASlotForItself() {
-        try (var batch = new PacketBatch(1, ROOM)) {
-            batch.append(ROOM);
+    void doesNotMoveAPacketThatHasItsOwnSlot() {
+        try (var batch = new PacketBatch(1, MAX_PACKET)) {
+            batch.append(MAX_PACKET);
             batch.ensureHeadroom(0, PacketBatch.HEADROOM);
             assertThat(batch.start(0)).isEqualTo(batch.slotStart(0));
             batch.ensureHeadroom(0, PacketBatch.HEADROOM + PacketBatch.TAILROOM);
@@ -141,8 +141,8 @@ class SuperPacketBatchTest {
 
     @Test
     void isFullWith64KibOfBytes() {
-        try (var batch = new PacketBatch(64, ROOM)) {
-            batch.append(ROOM);
+        try (var batch = new PacketBatch(64, MAX_PACKET)) {
+            batch.append(MAX_PACKET);
             assertThat(batch.isFull()).isFalse();
             batch.append(1);
             assertThat(batch.isFull()).isTrue();
@@ -152,8 +152,8 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void isFullWhenAnotherSlotCouldHoldMorePacketsThanItHasRoomFor() {
-        try (var batch = new PacketBatch(4, ROOM, 300)) {
+    void isFullWhenAnotherReceiveCouldExceedItsCapacity() {
+        try (var batch = new PacketBatch(4, MAX_PACKET, 300)) {
             batch.append(128, 1);
             assertThat(batch.isFull()).isFalse();
             batch.append(44, 1);
@@ -165,8 +165,8 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void countsTheSegmentsOfSuperPackets() {
-        try (var batch = new PacketBatch(4, ROOM, 300)) {
+    void countsTheSegmentsOfGsoPackets() {
+        try (var batch = new PacketBatch(4, MAX_PACKET, 300)) {
             batch.append(1400);
             batch.setSegmentSize(0, 10);
             batch.append(1400);
@@ -181,8 +181,8 @@ class SuperPacketBatchTest {
     // ---- segmentation
 
     @Test
-    void cutsPayloadWhereItLiesAndGivesEachSegmentAHead() {
-        try (var batch = new PacketBatch(2, ROOM)) {
+    void segmentsInPlaceAndGivesEachSegmentAHead() {
+        try (var batch = new PacketBatch(2, MAX_PACKET)) {
             batch.append(1040);
             batch.append(140);
             batch.setSegmentSize(0, 300);
@@ -216,8 +216,8 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void laysWhatIsSentOfSegmentsSideBySide() {
-        try (var batch = new PacketBatch(2, ROOM)) {
+    void reservesContiguousDatagramsForSegments() {
+        try (var batch = new PacketBatch(2, MAX_PACKET)) {
             int packet = batch.append(1040);
             for (int i = 0; i < 1040; i++) {
                 batch.memory().u8(batch.start(packet) + i, (i >>> 2));
@@ -254,8 +254,8 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void gathersEachSegmentWhereItsPayloadIs() {
-        try (var batch = new PacketBatch(2, ROOM)) {
+    void gathersEachSegmentInPlace() {
+        try (var batch = new PacketBatch(2, MAX_PACKET)) {
             batch.append(500); // the preceding packet must not be overwritten
             int packet = batch.append(1000);
             Memory memory = batch.memory();
@@ -289,7 +289,7 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void hasRoomSideBySideForAsManySegmentsAsItTakes() {
+    void hasContiguousSpaceForItsFullCapacity() {
         try (var batch = new PacketBatch(64, 65_535)) {
             for (int i = 0; !batch.isFull(); i++) {
                 batch.append(i == 0 ? 65_400 : 65_535);
@@ -308,8 +308,8 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void cutsNeitherIntoMoreThan128NorWithHeadsLongerThanTheirRoom() {
-        try (var batch = new PacketBatch(1, ROOM)) {
+    void rejectsMoreThan128SegmentsAndOversizedHeads() {
+        try (var batch = new PacketBatch(1, MAX_PACKET)) {
             batch.append(1281);
             batch.setSegmentSize(0, 10);
             assertThatIllegalArgumentException()
@@ -326,7 +326,7 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void hasHeadsForAsManySegmentsAsItTakes() {
+    void hasHeadsForItsFullCapacity() {
         try (var batch = new PacketBatch(1024, 576)) {
             for (int i = 0; !batch.isFull(); i++) {
                 batch.append(i % 2 == 0 ? 576 : 1);
@@ -346,8 +346,8 @@ class SuperPacketBatchTest {
     // ---- coalescing
 
     @Test
-    void chainsThePartsOfASuperPacketAndDropsThemTogether() {
-        try (var batch = new PacketBatch(8, ROOM)) {
+    void chainsThePartsOfAGroPacketAndDropsThemTogether() {
+        try (var batch = new PacketBatch(8, MAX_PACKET)) {
             for (int i = 0; i < 5; i++) {
                 batch.append(100 + i);
             }
@@ -372,8 +372,8 @@ class SuperPacketBatchTest {
     // ---- packet metadata
 
     @Test
-    void forgetsWhatTheDeviceSaidOfAPacketThatWasRewritten() {
-        try (var batch = new PacketBatch(1, ROOM)) {
+    void clearsOffloadMetadataOfARewrittenPacket() {
+        try (var batch = new PacketBatch(1, MAX_PACKET)) {
             batch.append(1000);
             assertThat(batch.isSuperPacket(0)).isFalse();
             assertThat(batch.isChecksumPartial(0)).isFalse();
@@ -395,8 +395,8 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void forgetsAllOfASuperPacketWhenItsSlotIsUsedAgain() {
-        try (var batch = new PacketBatch(2, ROOM)) {
+    void resetsGsoStateWhenASlotIsReused() {
+        try (var batch = new PacketBatch(2, MAX_PACKET)) {
             batch.append(1000);
             batch.append(1000);
             batch.setSegmentSize(0, 100);
@@ -423,8 +423,8 @@ class SuperPacketBatchTest {
     }
 
     @Test
-    void handsOutNoSlotBeyondItsOwn() {
-        try (var batch = new PacketBatch(2, ROOM)) {
+    void rejectsASlotIndexOutOfRange() {
+        try (var batch = new PacketBatch(2, MAX_PACKET)) {
             assertThatExceptionOfType(IndexOutOfBoundsException.class).isThrownBy(() -> batch.slotStart(2));
             assertThat(batch.slots()).isEqualTo(2);
             assertThat(batch.slotsUsed()).isZero();

@@ -41,7 +41,7 @@ class ArpMessageTest {
 
     @Test
     void refusesEachTruncation() {
-        Bytes.assertIsShortest(ArpMessage.LENGTH, ArpMessage::checkLength);
+        Bytes.assertMinimumLength(ArpMessage.LENGTH, ArpMessage::checkLength);
     }
 
     @Test

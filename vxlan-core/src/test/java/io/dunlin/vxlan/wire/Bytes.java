@@ -55,7 +55,7 @@ final class Bytes {
     }
 
     /** Checks that {@code checkLength} rejects every length below {@code length} and accepts lengths from there on. */
-    static void assertIsShortest(int length, LengthCheck check) {
+    static void assertMinimumLength(int length, LengthCheck check) {
         for (int available = -1; available < length; available++) {
             assertThat(check.fits(available))
                     .as("%d of %d bytes", available, length)

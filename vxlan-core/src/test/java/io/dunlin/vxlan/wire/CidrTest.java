@@ -66,7 +66,7 @@ class CidrTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"::/0", "::/64", "::/79"})
-    void holdsNoIpv4AddressIfItIsIpv6(String cidr) {
+    void anIpv6RangeContainsNoIpv4Address(String cidr) {
         assertThat(Cidr.parse(cidr).contains(IpAddress.parse("10.0.0.1"))).isFalse();
         assertThat(Cidr.parse(cidr).overlaps(Cidr.parse("0.0.0.0/0"))).isFalse();
     }
@@ -117,7 +117,7 @@ class CidrTest {
         "::fffe:0:0/95, '::fffe:0:0/95 ends among the IPv4-mapped addresses ::ffff:0:0/96, which stand for IPv4'",
         "'10.1/16', 'not an IP address: \"10.1\" (like 10.0.0.2 or fd00::2)'",
     })
-    void refusesWhatIsNoNetworkAndSaysWhatWouldDo(String text, String message) {
+    void rejectsInvalidRangesAndSuggestsAFix(String text, String message) {
         assertThatIllegalArgumentException().isThrownBy(() -> Cidr.parse(text)).withMessage(message);
     }
 

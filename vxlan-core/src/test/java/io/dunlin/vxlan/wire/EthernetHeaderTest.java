@@ -34,7 +34,7 @@ class EthernetHeaderTest {
 
     @Test
     void refusesEachTruncation() {
-        Bytes.assertIsShortest(EthernetHeader.LENGTH, EthernetHeader::checkLength);
+        Bytes.assertMinimumLength(EthernetHeader.LENGTH, EthernetHeader::checkLength);
     }
 
     @Test

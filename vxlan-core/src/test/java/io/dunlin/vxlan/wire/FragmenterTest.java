@@ -24,7 +24,7 @@ class FragmenterTest {
         "fd00::1, fd00::2, 1403, 2",
         "fd00::1, fd00::2, 65000, 47"
     })
-    void fragmentsAreLegalAndMakeUpTheWhole(String from, String to, int bytes, int count) {
+    void fragmentsAreValidAndReassembleToTheOriginal(String from, String to, int bytes, int count) {
         var data = new byte[bytes];
         new Random(7).nextBytes(data);
         IpPacket packet = IpPacket.udp(IpAddress.parse(from), 53, IpAddress.parse(to), 40_000, data);
@@ -35,7 +35,7 @@ class FragmenterTest {
                 .allMatch(each -> each.remaining() <= MTU)
                 .allMatch(FragmenterTest::isLegal);
         if (count > 1) {
-            assertThat(joined(sent)).isEqualTo(packet.bytes().slice(header(packet), 8 + bytes));
+            assertThat(reassemble(sent)).isEqualTo(packet.bytes().slice(header(packet), 8 + bytes));
         }
     }
 
@@ -59,7 +59,7 @@ class FragmenterTest {
     }
 
     /** Reassembles fragments by their offsets, as a kernel does. */
-    private static ByteBuffer joined(List<ByteBuffer> fragments) {
+    private static ByteBuffer reassemble(List<ByteBuffer> fragments) {
         ByteBuffer whole = ByteBuffer.allocate(1 << 16);
         int end = 0;
         for (ByteBuffer fragment : fragments) {

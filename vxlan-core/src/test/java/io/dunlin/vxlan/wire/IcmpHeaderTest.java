@@ -75,7 +75,7 @@ class IcmpHeaderTest {
     }
 
     @Test
-    void answersAnEchoRequestOfZerosAloneWithARightChecksum() {
+    void replyToAnAllZeroEchoRequestHasAValidChecksum() {
         for (int payload = 0; payload < 8; payload++) {
             Memory memory = Bytes.zeros(IcmpHeader.LENGTH + payload);
             IcmpHeader.write(memory, 0, IcmpHeader.ECHO_REQUEST, 0, 0);
@@ -88,7 +88,7 @@ class IcmpHeaderTest {
     }
 
     @Test
-    void answersAnEchoRequestWhosePayloadAloneSumsUpToAllOnesWithARightChecksum() {
+    void replyWhosePayloadSumsToAllOnesHasAValidChecksum() {
         Memory memory = Bytes.of("0800 0000 0000 0000 1234 edcb");
         IcmpHeader.completeIpv4(memory, 0, 12);
         IcmpHeader.setType(memory, 0, IcmpHeader.ECHO_REPLY);
@@ -97,7 +97,7 @@ class IcmpHeaderTest {
 
     @Test
     void refusesEachTruncation() {
-        Bytes.assertIsShortest(IcmpHeader.LENGTH, IcmpHeader::checkLength);
+        Bytes.assertMinimumLength(IcmpHeader.LENGTH, IcmpHeader::checkLength);
     }
 
     @Test

@@ -99,7 +99,7 @@ class InternetChecksumTest {
     }
 
     @Property
-    void joinsSumsOfPartsIfAllButTheLastAreEven(
+    void combinesPartialSumsIfAllButTheLastHaveEvenLength(
             @ForAll @Size(max = 120) byte[] bytes, @ForAll @IntRange(max = 60) int pairs) {
         int cut = Math.min(2 * pairs, bytes.length & ~1);
         Memory memory = Memory.of(bytes);
@@ -108,14 +108,14 @@ class InternetChecksumTest {
     }
 
     @Property
-    void addsAWordAsIfItStoodInMemory(@ForAll @Size(max = 40) byte[] bytes, @ForAll @IntRange(max = 0xffff) int word) {
+    void addsAWordAsIfItWereInMemory(@ForAll @Size(max = 40) byte[] bytes, @ForAll @IntRange(max = 0xffff) int word) {
         long joined = InternetChecksum.word(word) + InternetChecksum.sum(Memory.of(bytes), 0, bytes.length);
         assertThat(InternetChecksum.finish(joined))
                 .isEqualTo(~SlowChecksum.add(SlowChecksum.sum(bytes), word) & 0xffff);
     }
 
     @Property
-    void updatesToWhatAFullComputationGivesForAnyChange(
+    void incrementalUpdateMatchesFullRecomputation(
             @ForAll @Size(20) byte[] bytes,
             @ForAll @IntRange(max = 9) int word,
             @ForAll @IntRange(max = 0xffff) int value) {
@@ -129,7 +129,7 @@ class InternetChecksumTest {
     }
 
     @Property
-    void verifiesWhatCarriesItsChecksumAndNothingElse(
+    void acceptsOnlyTheCorrectChecksum(
             @ForAll @Size(min = 4, max = 61) byte[] bytes, @ForAll @IntRange(max = 0xffff) int field) {
         Memory memory = Memory.of(bytes);
         memory.u16(2, 0);
@@ -146,7 +146,7 @@ class InternetChecksumTest {
     }
 
     @Test
-    void isNotRightForZerosAlone() {
+    void allZeroDataIsInvalid() {
         assertThat(InternetChecksum.isRight(InternetChecksum.sum(Bytes.zeros(20), 0, 20)))
                 .isFalse();
     }

@@ -90,7 +90,7 @@ class IpAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"::", "::1", "::10.0.0.1", "::fffe:10.0.0.1", "1::ffff:10.0.0.1", "0:0:0:1:0:ffff:a00:1"})
-    void takesNothingElseForIpv4(String text) {
+    void treatsOnlyMappedAddressesAsIpv4(String text) {
         IpAddress address = IpAddress.parse(text);
         assertThat(address.isIpv4()).isFalse();
         assertThat(address.bits()).isEqualTo(128);

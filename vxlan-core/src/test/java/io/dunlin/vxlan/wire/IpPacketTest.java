@@ -15,14 +15,14 @@ class IpPacketTest {
     private static final byte[] DATA = {1, 2, 3, 4, 5};
 
     @Test
-    void aDatagramIsThatOfScapy() {
+    void aUdpDatagramMatchesScapy() {
         // bytes(IP(src="10.0.0.2",dst="10.0.0.3",id=0,flags="DF")/UDP(sport=4000,dport=7)/b"\x01\x02\x03\x04\x05")
         IpPacket packet = IpPacket.udp(IpAddress.parse("10.0.0.2"), 4000, IpAddress.parse("10.0.0.3"), 7, DATA);
         assertThat(hex(packet.bytes())).isEqualTo("4500002100004000401126c80a0000020a0000030fa00007000dd3220102030405");
     }
 
     @Test
-    void anEchoRequestOverIpv6IsThatOfScapy() {
+    void anIpv6EchoRequestMatchesScapy() {
         // bytes(IPv6(src="fd00::2",dst="fd00::3")/ICMPv6EchoRequest(id=9,seq=1,data=b"\x01\x02\x03\x04\x05"))
         IpPacket packet = IpPacket.echoRequest(IpAddress.parse("fd00::2"), IpAddress.parse("fd00::3"), 9, 1, DATA);
         assertThat(hex(packet.bytes()))
@@ -32,7 +32,7 @@ class IpPacketTest {
 
     @ParameterizedTest
     @CsvSource({"10.0.0.2, 10.0.0.3", "fd00::2, fd00::3"})
-    void whatIsBuiltIsAcceptedAndReadAsItWas(String from, String to) {
+    void builtPacketsAreValidAndRoundTrip(String from, String to) {
         IpAddress source = IpAddress.parse(from);
         IpAddress destination = IpAddress.parse(to);
         for (IpPacket packet : new IpPacket[] {
@@ -55,7 +55,7 @@ class IpPacketTest {
     }
 
     @Test
-    void aCutPacketIsNone() {
+    void rejectsTruncatedPackets() {
         byte[] whole = copy(IpPacket.udp(IpAddress.parse("10.0.0.2"), 1, IpAddress.parse("10.0.0.3"), 2, DATA)
                 .bytes());
         for (int length = 0; length < whole.length; length++) {

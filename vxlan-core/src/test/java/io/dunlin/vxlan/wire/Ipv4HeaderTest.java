@@ -49,7 +49,7 @@ class Ipv4HeaderTest {
     }
 
     @Test
-    void tellsFragmentFlagsFromOffset() {
+    void separatesFragmentFlagsFromOffset() {
         Memory memory = Bytes.of("45 00 0054 0000 bfff 40 01 0000 0a000002 0a000001");
         int fragment = Ipv4Header.fragment(memory, 0);
         assertThat(fragment & Ipv4Header.DONT_FRAGMENT).isZero();
@@ -68,7 +68,7 @@ class Ipv4HeaderTest {
     }
 
     @Test
-    void seesEachChangedBitByTheChecksum() {
+    void checksumDetectsEveryBitFlip() {
         Memory memory = Bytes.of(LINUX);
         assertThat(Ipv4Header.isChecksumRight(memory, 0, Ipv4Header.LENGTH)).isTrue();
         for (int bit = 0; bit < Ipv4Header.LENGTH * 8; bit++) {
@@ -114,7 +114,7 @@ class Ipv4HeaderTest {
 
     @Test
     void refusesEachTruncation() {
-        Bytes.assertIsShortest(Ipv4Header.LENGTH, Ipv4Header::checkLength);
+        Bytes.assertMinimumLength(Ipv4Header.LENGTH, Ipv4Header::checkLength);
     }
 
     @Test

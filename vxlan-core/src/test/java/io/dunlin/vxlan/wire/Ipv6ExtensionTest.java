@@ -45,7 +45,7 @@ class Ipv6ExtensionTest {
 
     @Test
     void refusesEachTruncation() {
-        Bytes.assertIsShortest(Ipv6Extension.LENGTH, Ipv6Extension::checkLength);
+        Bytes.assertMinimumLength(Ipv6Extension.LENGTH, Ipv6Extension::checkLength);
     }
 
     @Test

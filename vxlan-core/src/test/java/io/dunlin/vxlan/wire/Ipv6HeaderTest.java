@@ -53,7 +53,7 @@ class Ipv6HeaderTest {
 
     @Test
     void refusesEachTruncation() {
-        Bytes.assertIsShortest(Ipv6Header.LENGTH, Ipv6Header::checkLength);
+        Bytes.assertMinimumLength(Ipv6Header.LENGTH, Ipv6Header::checkLength);
     }
 
     @Test

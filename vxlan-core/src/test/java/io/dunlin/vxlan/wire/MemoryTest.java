@@ -29,7 +29,7 @@ class MemoryTest {
     }
 
     @Property
-    void writesWhatItReadsAndNothingBeside(@ForAll long value, @ForAll @IntRange(max = 8) int at) {
+    void writesRoundTripAndLeaveOtherBytesUnchanged(@ForAll long value, @ForAll @IntRange(max = 8) int at) {
         Memory memory = Bytes.ones(SIZE);
         memory.u48(at, value & 0xffff_ffff_ffffL);
         assertThat(memory.u48(at)).isEqualTo(value & 0xffff_ffff_ffffL);
@@ -67,7 +67,7 @@ class MemoryTest {
     }
 
     @Test
-    void takesAndGivesArraysAndBuffers() {
+    void copiesToAndFromArraysAndBuffers() {
         Memory memory = Bytes.zeros(6);
         memory.put(1, new byte[] {1, 2, 3, 4}, 1, 2);
         assertThat(Bytes.hex(memory)).isEqualTo("000203000000");
@@ -81,7 +81,7 @@ class MemoryTest {
     }
 
     @Test
-    void nothingBeyondItsEndsIsReachable() {
+    void rejectsOutOfBoundsAccess() {
         try (var arena = Arena.ofConfined()) {
             MemorySegment around = arena.allocate(3 * SIZE);
             Memory memory = Memory.of(around.asSlice(SIZE, SIZE));
@@ -113,7 +113,7 @@ class MemoryTest {
     }
 
     @Test
-    void beginsWithACacheLineOfZeros() {
+    void isCacheLineAlignedAndZeroed() {
         for (int bytes : new int[] {0, 1, 63, 64, 1000}) {
             Memory memory = Memory.allocate(bytes);
             assertThat(memory.size()).isEqualTo(bytes);
@@ -125,7 +125,7 @@ class MemoryTest {
     }
 
     @Test
-    void isGoneWithItsArena() {
+    void isInaccessibleAfterItsArenaIsClosed() {
         var arena = Arena.ofConfined();
         Memory memory = Memory.copyOf(arena, new byte[] {1, 2});
         assertThat(memory.u16(0)).isEqualTo(0x0102);

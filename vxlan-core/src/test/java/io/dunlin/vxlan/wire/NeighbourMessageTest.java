@@ -52,7 +52,7 @@ class NeighbourMessageTest {
     }
 
     @Test
-    void findsOptionsWrongWhereverTheyAreCut() {
+    void rejectsOptionsTruncatedAtAnyLength() {
         Memory whole = Bytes.of(SOLICITATION + "0e02 000000000000 0000000000000000" + "0101 02420a000001");
         for (int length = 0; length <= whole.size(); length++) {
             Memory cut = Bytes.copy(Bytes.slice(whole, 0, length));
@@ -64,7 +64,7 @@ class NeighbourMessageTest {
 
     @Test
     void refusesEachTruncation() {
-        Bytes.assertIsShortest(NeighbourMessage.LENGTH, NeighbourMessage::checkLength);
+        Bytes.assertMinimumLength(NeighbourMessage.LENGTH, NeighbourMessage::checkLength);
     }
 
     @Test

@@ -26,7 +26,7 @@ class SctpPacketTest {
     }
 
     @Test
-    void knowsDamagedPackets() {
+    void detectsCorruptPackets() {
         assertThat(SctpPacket.isRight(ByteBuffer.wrap(INIT))).isTrue();
         for (int length = 0; length < INIT.length; length++) {
             assertThat(SctpPacket.isRight(ByteBuffer.wrap(INIT, 0, length))).isFalse();
@@ -39,27 +39,27 @@ class SctpPacketTest {
     }
 
     @Test
-    void leadsToAnotherPortWithoutAddresses() {
-        byte[] led = INIT.clone();
-        SctpPacket.lead(ByteBuffer.wrap(led), 4000, 5001);
-        ByteBuffer packet = ByteBuffer.wrap(led);
+    void rewritesPortsAndRemovesAddresses() {
+        byte[] relayed = INIT.clone();
+        SctpPacket.lead(ByteBuffer.wrap(relayed), 4000, 5001);
+        ByteBuffer packet = ByteBuffer.wrap(relayed);
         assertThat(SctpPacket.isRight(packet)).isTrue();
         assertThat(SctpPacket.sourcePort(packet)).isEqualTo(4000);
         assertThat(SctpPacket.destinationPort(packet)).isEqualTo(5001);
-        assertThat(hex(led).substring(24))
+        assertThat(hex(relayed).substring(24))
                 .isEqualTo(
                         hex(INIT).substring(24).replace("c00fc180", "c00f0000").replace(ADDRESSES, HIDDEN));
     }
 
     @Test
-    void leavesDataAsItIs() {
+    void leavesDataChunksUnchanged() {
         byte[] data = INIT.clone();
         data[12] = 0;
         SctpPacket.lead(ByteBuffer.wrap(data), 1, 2); // completes the checksum
-        byte[] led = data.clone();
-        SctpPacket.lead(ByteBuffer.wrap(led), 1, 2);
-        assertThat(led).isEqualTo(data);
-        assertThat(hex(led)).contains(ADDRESSES);
+        byte[] relayed = data.clone();
+        SctpPacket.lead(ByteBuffer.wrap(relayed), 1, 2);
+        assertThat(relayed).isEqualTo(data);
+        assertThat(hex(relayed)).contains(ADDRESSES);
     }
 
     @Test

@@ -66,7 +66,7 @@ class TcpHeaderTest {
 
     @Test
     void refusesEachTruncation() {
-        Bytes.assertIsShortest(TcpHeader.LENGTH, TcpHeader::checkLength);
+        Bytes.assertMinimumLength(TcpHeader.LENGTH, TcpHeader::checkLength);
     }
 
     @Test

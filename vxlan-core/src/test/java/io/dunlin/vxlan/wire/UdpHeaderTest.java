@@ -16,7 +16,7 @@ class UdpHeaderTest {
 
     @Test
     void refusesEachTruncation() {
-        Bytes.assertIsShortest(UdpHeader.LENGTH, UdpHeader::checkLength);
+        Bytes.assertMinimumLength(UdpHeader.LENGTH, UdpHeader::checkLength);
     }
 
     @Test

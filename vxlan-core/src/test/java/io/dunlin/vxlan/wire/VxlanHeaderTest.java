@@ -33,7 +33,7 @@ class VxlanHeaderTest {
 
     @Test
     void refusesEachTruncation() {
-        Bytes.assertIsShortest(VxlanHeader.LENGTH, VxlanHeader::checkLength);
+        Bytes.assertMinimumLength(VxlanHeader.LENGTH, VxlanHeader::checkLength);
     }
 
     @Test

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DnsServer implements AutoCloseable {
     /** The number of attempts to find a port that is free for both UDP and TCP. The first nearly always succeeds. */
-    private static final int TRIES = 16;
+    private static final int BIND_ATTEMPTS = 16;
 
     /** The maximum number of concurrent connections. Additional connections are closed. */
     static final int MAX_CONNECTIONS = 256;
@@ -76,7 +76,7 @@ public final class DnsServer implements AutoCloseable {
             try {
                 return startOnce(address, zone, forwarder, nanoClock);
             } catch (BindException e) {
-                if (address.getPort() != 0 || attempt == TRIES) {
+                if (address.getPort() != 0 || attempt == BIND_ATTEMPTS) {
                     throw e;
                 }
             }
@@ -122,25 +122,25 @@ public final class DnsServer implements AutoCloseable {
     }
 
     private void answerDatagram(DnsResponder responder, Memory memory, ByteBuffer buffer) throws IOException {
-        var asker = (InetSocketAddress) datagrams.receive(buffer.clear());
+        var client = (InetSocketAddress) datagrams.receive(buffer.clear());
         int length = buffer.position();
         int answer = responder.answerDatagram(memory, 0, length, memory.size(), zone.get());
         if (answer == DnsResponder.ASK_UPSTREAM) {
             byte[] query = memory.toArray(0, length);
-            if (forwarder.forward(asker.getAddress(), query, false, received -> send(query, received, asker))) {
+            if (forwarder.forward(client.getAddress(), query, false, received -> send(query, received, client))) {
                 return;
             }
             answer = responder.fail(memory, 0, length);
         }
         if (answer > 0) {
-            datagrams.send(buffer.clear().limit(answer), asker);
+            datagrams.send(buffer.clear().limit(answer), client);
         }
     }
 
-    private void send(byte[] query, byte @Nullable [] received, InetSocketAddress asker) {
+    private void send(byte[] query, byte @Nullable [] received, InetSocketAddress client) {
         byte[] answer = received == null ? failed(query) : received;
         try {
-            datagrams.send(ByteBuffer.wrap(answer), asker);
+            datagrams.send(ByteBuffer.wrap(answer), client);
         } catch (IOException e) {
             // The client will retry.
         }

@@ -36,7 +36,7 @@ final class CachedAnswer {
     private final int[] ttls;
     private final int seconds;
     private final long sinceNanos;
-    private final AtomicInteger uses = new AtomicInteger();
+    private final AtomicInteger hits = new AtomicInteger();
     private final AtomicLong refreshDueNanos;
 
     private CachedAnswer(byte[] message, int[] ttls, int seconds, long sinceNanos) {
@@ -58,29 +58,29 @@ final class CachedAnswer {
         byte[] message = Edns.without(answer).clone();
         Memory memory = Memory.of(message);
         var records = new Records(message);
-        int asked = memory.u16(records.end() - 4);
+        int queryType = memory.u16(records.end() - 4);
         int[] ttls = new int[Math.min(message.length / OPT_LENGTH, 3 * 0xffff)];
         int count = 0;
         long shortest = MAX_SECONDS;
-        boolean isThere = false;
-        boolean isKnownForHowLong = false;
+        boolean isPositive = false;
+        boolean hasSoa = false;
         while (records.next()) {
             if (records.type() == RecordType.OPT) {
                 return null; // The OPT record could not be stripped, because other records follow it.
             }
             long ttl = memory.i32(records.ttlAt()) & 0xffff_ffffL;
             if (records.section() == Records.ANSWER) {
-                isThere |= rcode == Rcode.NOERROR && (records.type() == asked || asked == CNAME);
+                isPositive |= rcode == Rcode.NOERROR && (records.type() == queryType || queryType == CNAME);
             } else if (records.section() == Records.AUTHORITY && records.type() == RecordType.SOA) {
-                isKnownForHowLong = true;
+                hasSoa = true;
                 ttl = Math.min(ttl, memory.i32(records.end() - 4) & 0xffff_ffffL);
                 memory.i32(records.ttlAt(), (int) ttl);
             }
             shortest = Math.min(shortest, ttl);
             ttls[count++] = records.ttlAt();
         }
-        if (!isThere) {
-            shortest = isKnownForHowLong ? Math.min(shortest, MAX_NEGATIVE_SECONDS) : 0;
+        if (!isPositive) {
+            shortest = hasSoa ? Math.min(shortest, MAX_NEGATIVE_SECONDS) : 0;
         }
         if (!records.isComplete() || shortest == 0) {
             return null;
@@ -106,14 +106,14 @@ final class CachedAnswer {
      * Counts a cache hit, and returns whether the entry should be prefetched because it is popular and in the last
      * tenth of its TTL.
      */
-    boolean isWorthRefreshing(int often, long nowNanos) {
-        return uses.incrementAndGet() >= often && nowNanos - sinceNanos >= seconds * (NANOS - NANOS / 10);
+    boolean isWorthRefreshing(int minHits, long nowNanos) {
+        return hits.incrementAndGet() >= minHits && nowNanos - sinceNanos >= seconds * (NANOS - NANOS / 10);
     }
 
     /** Returns whether the caller should start a refresh. Only one caller per retry interval receives true. */
-    boolean beginRefresh(long againNanos, long nowNanos) {
+    boolean beginRefresh(long retryNanos, long nowNanos) {
         long due = refreshDueNanos.get();
-        return nowNanos - due >= 0 && refreshDueNanos.compareAndSet(due, nowNanos + againNanos);
+        return nowNanos - due >= 0 && refreshDueNanos.compareAndSet(due, nowNanos + retryNanos);
     }
 
     /**
@@ -123,7 +123,7 @@ final class CachedAnswer {
      * @param isStream whether the query came over TCP, so that no UDP size limit applies
      */
     byte[] answer(byte[] query, boolean isStream, long nowNanos) {
-        boolean hasEdns = Edns.isIn(query);
+        boolean hasEdns = Edns.isPresent(query);
         byte[] answer = Arrays.copyOf(message, message.length + (hasEdns ? OPT_LENGTH : 0));
         Memory memory = Memory.of(answer);
         Question.restore(query, answer);

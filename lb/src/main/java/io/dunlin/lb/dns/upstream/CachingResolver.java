@@ -27,7 +27,7 @@ final class CachingResolver {
      * How long to wait for the servers before serving a stale response. This is shorter than the timeout of most
      * clients (RFC 8767 section 5).
      */
-    static final long STALE_PATIENCE_NANOS = 1_800_000_000L;
+    static final long STALE_TIMEOUT_NANOS = 1_800_000_000L;
 
     /**
      * How long stale responses are served immediately after all servers failed, and the minimum interval between
@@ -36,10 +36,10 @@ final class CachingResolver {
     static final long RECHECK_NANOS = 30_000_000_000L;
 
     /** How long the host's resolver configuration is assumed to be unchanged after it was checked. */
-    static final long UNCHANGED_NANOS = 1_000_000_000L;
+    static final long CONFIG_CHECK_INTERVAL_NANOS = 1_000_000_000L;
 
     /** The number of hits from which an entry is refreshed before it expires. */
-    static final int OFTEN = 3;
+    static final int PREFETCH_MIN_HITS = 3;
 
     /** Runs a task on a thread that may block, or discards it if too many tasks are in flight. */
     interface Background {
@@ -48,7 +48,7 @@ final class CachingResolver {
 
     private record Upstream(List<InetSocketAddress> servers, List<String> domains) {}
 
-    private record Flight(CacheKey question, boolean isStream) {}
+    private record InFlightKey(CacheKey question, boolean isStream) {}
 
     private final Upstreams upstreams;
     private final SearchDomains search;
@@ -56,7 +56,7 @@ final class CachingResolver {
     private final LongSupplier nanoClock;
     private final AnswerCache cache;
     /** The upstream queries in flight. Each future completes with whether a server responded. */
-    private final Map<Flight, CompletableFuture<Boolean>> underWay = new ConcurrentHashMap<>();
+    private final Map<InFlightKey, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
 
     private volatile Upstream last = new Upstream(List.of(), List.of());
     private volatile long checkedNanos;
@@ -68,18 +68,18 @@ final class CachingResolver {
         this.background = background;
         this.nanoClock = upstreams.nanoClock();
         this.cache = new AnswerCache(nanoClock);
-        this.checkedNanos = nanoClock.getAsLong() - UNCHANGED_NANOS;
+        this.checkedNanos = nanoClock.getAsLong() - CONFIG_CHECK_INTERVAL_NANOS;
         this.silentUntilNanos = nanoClock.getAsLong();
     }
 
-    /** Returns a cached response without blocking, or null if the caller must use {@link #ask}. */
-    byte @Nullable [] known(byte[] query, boolean isStream) {
+    /** Returns a cached response without blocking, or null if the caller must use {@link #resolve}. */
+    byte @Nullable [] cached(byte[] query, boolean isStream) {
         long now = nanoClock.getAsLong();
-        CacheKey question = now - checkedNanos < UNCHANGED_NANOS ? CacheKey.of(query) : null;
-        return question == null ? null : known(question, query, isStream, now);
+        CacheKey question = now - checkedNanos < CONFIG_CHECK_INTERVAL_NANOS ? CacheKey.of(query) : null;
+        return question == null ? null : cached(question, query, isStream, now);
     }
 
-    private byte @Nullable [] known(CacheKey question, byte[] query, boolean isStream, long now) {
+    private byte @Nullable [] cached(CacheKey question, byte[] query, boolean isStream, long now) {
         CachedAnswer answer = cache.get(question);
         if (answer == null) {
             return null;
@@ -89,26 +89,26 @@ final class CachingResolver {
         if (!isFresh && !areServersSilent) {
             return null;
         }
-        if ((!isFresh || answer.isWorthRefreshing(OFTEN, now)) && answer.beginRefresh(RECHECK_NANOS, now)) {
+        if ((!isFresh || answer.isWorthRefreshing(PREFETCH_MIN_HITS, now)) && answer.beginRefresh(RECHECK_NANOS, now)) {
             background.run(() -> refresh(question, query, isStream));
         }
         return answer.answer(query, isStream, now);
     }
 
     /** Resolves a query, blocking if necessary. Returns null if no server responded. */
-    byte @Nullable [] ask(byte[] query, boolean isStream) {
-        forgetIfMoved();
+    byte @Nullable [] resolve(byte[] query, boolean isStream) {
+        clearIfConfigChanged();
         CacheKey question = CacheKey.of(query);
         if (question == null) {
-            return search.ask(query, isStream, Long.MAX_VALUE);
+            return search.resolve(query, isStream, Long.MAX_VALUE);
         }
-        byte[] known = known(question, query, isStream, nanoClock.getAsLong());
-        if (known != null) {
-            return known;
+        byte[] cached = cached(question, query, isStream, nanoClock.getAsLong());
+        if (cached != null) {
+            return cached;
         }
-        var flight = new Flight(question, isStream);
+        var flight = new InFlightKey(question, isStream);
         var own = new CompletableFuture<Boolean>();
-        CompletableFuture<Boolean> others = underWay.putIfAbsent(flight, own);
+        CompletableFuture<Boolean> others = inFlight.putIfAbsent(flight, own);
         if (others != null) {
             boolean isAnswered = others.join();
             CachedAnswer answer = cache.get(question);
@@ -116,22 +116,22 @@ final class CachingResolver {
                 return answer.answer(query, isStream, nanoClock.getAsLong());
             }
             // The other query's response was not cacheable.
-            return isAnswered ? search.ask(query, isStream, Long.MAX_VALUE) : null;
+            return isAnswered ? search.resolve(query, isStream, Long.MAX_VALUE) : null;
         }
         byte[] answer = null;
         try {
-            answer = askServers(question, query, isStream);
+            answer = queryServers(question, query, isStream);
             return answer;
         } finally {
-            underWay.remove(flight);
+            inFlight.remove(flight);
             own.complete(answer != null);
         }
     }
 
-    private byte @Nullable [] askServers(CacheKey question, byte[] query, boolean isStream) {
+    private byte @Nullable [] queryServers(CacheKey question, byte[] query, boolean isStream) {
         CachedAnswer old = cache.get(question);
-        byte[] answer = search.ask(query, isStream, old == null ? Long.MAX_VALUE : STALE_PATIENCE_NANOS);
-        keep(question, answer);
+        byte[] answer = search.resolve(query, isStream, old == null ? Long.MAX_VALUE : STALE_TIMEOUT_NANOS);
+        updateCache(question, answer);
         if (old == null || answer != null && !isFailure(answer)) {
             return answer;
         }
@@ -144,18 +144,18 @@ final class CachingResolver {
     }
 
     private void refresh(CacheKey question, byte[] query, boolean isStream) {
-        keep(question, search.ask(query, isStream, Long.MAX_VALUE));
+        updateCache(question, search.resolve(query, isStream, Long.MAX_VALUE));
     }
 
-    private void keep(CacheKey question, byte @Nullable [] answer) {
+    private void updateCache(CacheKey question, byte @Nullable [] answer) {
         long now = nanoClock.getAsLong();
         silentUntilNanos = answer == null ? now + RECHECK_NANOS : now;
         if (answer == null || isFailure(answer)) {
             return;
         }
-        CachedAnswer kept = CachedAnswer.of(answer, now);
-        if (kept != null) {
-            cache.put(question, kept);
+        CachedAnswer entry = CachedAnswer.of(answer, now);
+        if (entry != null) {
+            cache.put(question, entry);
         } else if ((DnsHeader.flags(Memory.of(answer), 0) & DnsHeader.TRUNCATED) == 0) {
             cache.remove(question); // The cached response is outdated.
         }
@@ -167,7 +167,7 @@ final class CachingResolver {
         return rcode != Rcode.NOERROR && rcode != Rcode.NXDOMAIN;
     }
 
-    private void forgetIfMoved() {
+    private void clearIfConfigChanged() {
         var now = new Upstream(upstreams.servers(), search.domains());
         if (!now.equals(last)) {
             last = now;

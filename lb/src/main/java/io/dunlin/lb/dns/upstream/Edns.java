@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Edns {
     /** The maximum size of a UDP response without EDNS, in bytes. */
-    static final int LEAST_UDP_SIZE = 512;
+    static final int MIN_UDP_SIZE = 512;
 
     /**
      * The largest UDP response accepted, in bytes, which is the starting value that RFC 6891 section 6.2.5 recommends.
@@ -37,14 +37,14 @@ final class Edns {
         return null;
     }
 
-    static boolean isIn(byte[] message) {
+    static boolean isPresent(byte[] message) {
         return find(message) != null;
     }
 
     /** Returns the maximum size of a UDP response to the query, from 512 to 4,096 bytes. */
     static int udpSize(byte[] query) {
         Records edns = find(query);
-        return edns == null ? LEAST_UDP_SIZE : Math.clamp(edns.recordClass(), LEAST_UDP_SIZE, MAX_UDP_SIZE);
+        return edns == null ? MIN_UDP_SIZE : Math.clamp(edns.recordClass(), MIN_UDP_SIZE, MAX_UDP_SIZE);
     }
 
     /** Caps the UDP payload size that the query advertises at 4,096 bytes. */

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Forwarder implements AutoCloseable {
     /** The pseudo-client that background cache refreshes count against. */
-    private static final Object NOBODY = new Object();
+    private static final Object BACKGROUND_CLIENT = new Object();
 
     private final CachingResolver resolver;
-    private final int most;
-    private final int mostPerAsker;
+    private final int maxInFlight;
+    private final int maxPerClient;
     private final AtomicInteger inFlight = new AtomicInteger();
-    private final Map<Object, Integer> perAsker = new ConcurrentHashMap<>();
+    private final Map<Object, Integer> inFlightByClient = new ConcurrentHashMap<>();
     private final ExecutorService threads;
 
     /** Creates a forwarder with the concurrency limits of {@code config} and no search domains. */
@@ -37,25 +37,25 @@ public final class Forwarder implements AutoCloseable {
      * @param search supplies the current search domains, in order
      */
     public Forwarder(UpstreamConfig config, Upstreams upstreams, Supplier<List<String>> search) {
-        this.most = config.maxInFlight();
-        this.mostPerAsker = config.maxPerAsker();
+        this.maxInFlight = config.maxInFlight();
+        this.maxPerClient = config.maxPerAsker();
         this.threads = Executors.newThreadPerTaskExecutor(
                 Thread.ofVirtual().name("dunlin-dns-", 0).factory());
-        this.resolver = new CachingResolver(upstreams, new SearchDomains(upstreams, search), this::runForNobody);
+        this.resolver = new CachingResolver(upstreams, new SearchDomains(upstreams, search), this::runInBackground);
     }
 
-    private void runForNobody(Runnable task) {
-        if (begin(NOBODY)) {
+    private void runInBackground(Runnable task) {
+        if (tryAcquire(BACKGROUND_CLIENT)) {
             try {
                 threads.execute(() -> {
                     try {
                         task.run();
                     } finally {
-                        end(NOBODY);
+                        release(BACKGROUND_CLIENT);
                     }
                 });
             } catch (RejectedExecutionException e) {
-                end(NOBODY);
+                release(BACKGROUND_CLIENT);
             }
         }
     }
@@ -67,7 +67,7 @@ public final class Forwarder implements AutoCloseable {
      * @return the response, or null if the query must be {@linkplain #forward forwarded}
      */
     public byte @Nullable [] known(byte[] query, boolean isStream) {
-        return resolver.known(query, isStream);
+        return resolver.cached(query, isStream);
     }
 
     /**
@@ -79,41 +79,41 @@ public final class Forwarder implements AutoCloseable {
      * @return false if a limit is reached or the forwarder is closed; the callback is then not invoked
      */
     public boolean forward(Object asker, byte[] query, boolean isStream, Consumer<byte @Nullable []> answered) {
-        if (!begin(asker)) {
+        if (!tryAcquire(asker)) {
             return false;
         }
         try {
             threads.execute(() -> {
                 byte[] answer = null;
                 try {
-                    answer = resolver.ask(query, isStream);
+                    answer = resolver.resolve(query, isStream);
                 } finally {
-                    end(asker);
+                    release(asker);
                     answered.accept(answer);
                 }
             });
             return true;
         } catch (RejectedExecutionException e) {
-            end(asker);
+            release(asker);
             return false;
         }
     }
 
-    private boolean begin(Object asker) {
-        if (inFlight.incrementAndGet() > most) {
+    private boolean tryAcquire(Object asker) {
+        if (inFlight.incrementAndGet() > maxInFlight) {
             inFlight.decrementAndGet();
             return false;
         }
-        if (perAsker.merge(asker, 1, Integer::sum) > mostPerAsker) {
-            end(asker);
+        if (inFlightByClient.merge(asker, 1, Integer::sum) > maxPerClient) {
+            release(asker);
             return false;
         }
         return true;
     }
 
-    private void end(Object asker) {
+    private void release(Object asker) {
         inFlight.decrementAndGet();
-        perAsker.computeIfPresent(asker, (_, count) -> count > 1 ? count - 1 : null);
+        inFlightByClient.computeIfPresent(asker, (_, count) -> count > 1 ? count - 1 : null);
     }
 
     /** Returns the number of queries in flight. */

@@ -32,19 +32,19 @@ final class QueryRace implements AutoCloseable {
     /** How long to wait for one server before polling the next, when several attempts are open. */
     private static final long SLICE_NANOS = 50_000_000;
 
-    private static final int ANY_ID = 0x10000;
+    private static final int ID_BOUND = 0x10000;
 
     /** The connect timeout for a server. */
-    private static final long CONNECT_NANOS = Upstreams.PATIENCE_NANOS;
+    private static final long CONNECT_NANOS = Upstreams.FAILOVER_DELAY_NANOS;
 
-    private static final class Runner {
+    private static final class Attempt {
         final InetSocketAddress server;
         final Conversation conversation;
         final long endNanos;
         byte[] sent;
         byte @Nullable [] answer;
 
-        Runner(InetSocketAddress server, Conversation conversation, long endNanos, byte[] sent) {
+        Attempt(InetSocketAddress server, Conversation conversation, long endNanos, byte[] sent) {
             this.server = server;
             this.conversation = conversation;
             this.endNanos = endNanos;
@@ -57,8 +57,8 @@ final class QueryRace implements AutoCloseable {
     private final LongSupplier nanoClock;
     private final byte[] query;
     private final boolean isStream;
-    private final Deque<Runner> runners = new ArrayDeque<>();
-    private final Set<InetSocketAddress> heard = new HashSet<>();
+    private final Deque<Attempt> attempts = new ArrayDeque<>();
+    private final Set<InetSocketAddress> responded = new HashSet<>();
     private final Set<InetSocketAddress> silent = new HashSet<>();
     private byte @Nullable [] refusal;
 
@@ -71,8 +71,8 @@ final class QueryRace implements AutoCloseable {
     }
 
     /** Returns the servers that responded. */
-    Set<InetSocketAddress> heard() {
-        return heard;
+    Set<InetSocketAddress> responded() {
+        return responded;
     }
 
     /** Returns the servers that timed out or were unreachable. */
@@ -91,7 +91,7 @@ final class QueryRace implements AutoCloseable {
      * @param timeoutNanos how long to accept a response from the server
      * @return false if the server is unreachable
      */
-    boolean ask(InetSocketAddress server, long timeoutNanos) {
+    boolean start(InetSocketAddress server, long timeoutNanos) {
         silent.add(server);
         long end = nanoClock.getAsLong() + timeoutNanos;
         Conversation conversation;
@@ -100,27 +100,27 @@ final class QueryRace implements AutoCloseable {
         } catch (IOException e) {
             return false;
         }
-        if (runners.size() == MAX_OPEN) {
-            runners.removeFirst().conversation.close();
+        if (attempts.size() == MAX_OPEN) {
+            attempts.removeFirst().conversation.close();
         }
-        var runner = new Runner(server, conversation, end, query);
-        runners.addLast(runner);
-        if (!send(runner, query)) {
-            end(runner);
+        var attempt = new Attempt(server, conversation, end, query);
+        attempts.addLast(attempt);
+        if (!send(attempt, query)) {
+            end(attempt);
             return false;
         }
         return true;
     }
 
-    private boolean send(Runner runner, byte[] message) {
+    private boolean send(Attempt attempt, byte[] message) {
         byte[] sent = message.clone();
-        DnsHeader.setId(Memory.of(sent), 0, random.nextInt(ANY_ID));
+        DnsHeader.setId(Memory.of(sent), 0, random.nextInt(ID_BOUND));
         if (!isStream) {
             Edns.limitUdpSize(sent);
         }
-        runner.sent = sent;
+        attempt.sent = sent;
         try {
-            runner.conversation.send(sent);
+            attempt.conversation.send(sent);
             return true;
         } catch (IOException e) {
             return false;
@@ -135,25 +135,25 @@ final class QueryRace implements AutoCloseable {
      */
     byte @Nullable [] await(long nanos, @Nullable InetSocketAddress latest) {
         long until = nanoClock.getAsLong() + nanos;
-        while (!runners.isEmpty()) {
+        while (!attempts.isEmpty()) {
             long now = nanoClock.getAsLong();
             if (until - now <= 0) {
                 return null;
             }
-            Runner runner = runners.removeFirst();
-            runners.addLast(runner); // Rotate, so that the next attempt is polled next.
-            long wait = Math.min(runner.endNanos, until) - now;
-            boolean isDone = wait <= 0 || hear(runner, runners.size() == 1 ? wait : Math.min(wait, SLICE_NANOS));
+            Attempt attempt = attempts.removeFirst();
+            attempts.addLast(attempt); // Rotate, so that the next attempt is polled next.
+            long wait = Math.min(attempt.endNanos, until) - now;
+            boolean isDone = wait <= 0 || poll(attempt, attempts.size() == 1 ? wait : Math.min(wait, SLICE_NANOS));
             if (!isDone) {
                 continue;
             }
-            end(runner);
-            byte[] answer = runner.answer;
+            end(attempt);
+            byte[] answer = attempt.answer;
             if (answer != null && !isRefusal(answer)) {
                 return answer;
             }
             refusal = answer == null ? refusal : answer;
-            if (runner.server.equals(latest)) {
+            if (attempt.server.equals(latest)) {
                 return null;
             }
         }
@@ -161,27 +161,27 @@ final class QueryRace implements AutoCloseable {
     }
 
     /** Waits for the server's response, and returns whether the attempt is finished. */
-    private boolean hear(Runner runner, long waitNanos) {
+    private boolean poll(Attempt attempt, long waitNanos) {
         long end = nanoClock.getAsLong() + waitNanos;
         try {
             while (true) {
                 long left = end - nanoClock.getAsLong();
-                byte[] received = left > 0 ? runner.conversation.receive(left) : null;
+                byte[] received = left > 0 ? attempt.conversation.receive(left) : null;
                 if (received == null) {
                     return false;
                 }
-                boolean isAnswer = Question.isAnswered(runner.sent, received);
-                if (!isAnswer && !isBareError(runner.sent, received)) {
+                boolean isAnswer = Question.isAnswered(attempt.sent, received);
+                if (!isAnswer && !isBareError(attempt.sent, received)) {
                     continue;
                 }
-                heard.add(runner.server);
-                silent.remove(runner.server);
-                byte[] plain = isOfEdns(received) ? Edns.without(runner.sent) : runner.sent;
-                if (plain.length == runner.sent.length) {
-                    runner.answer = isAnswer ? received : null;
+                responded.add(attempt.server);
+                silent.remove(attempt.server);
+                byte[] plain = mayBeEdnsError(received) ? Edns.without(attempt.sent) : attempt.sent;
+                if (plain.length == attempt.sent.length) {
+                    attempt.answer = isAnswer ? received : null;
                     return true;
                 }
-                if (!send(runner, plain)) {
+                if (!send(attempt, plain)) {
                     return true;
                 }
             }
@@ -198,7 +198,7 @@ final class QueryRace implements AutoCloseable {
     }
 
     /** Returns whether the response is an error that a lack of EDNS support could have caused. */
-    private static boolean isOfEdns(byte[] received) {
+    private static boolean mayBeEdnsError(byte[] received) {
         int rcode = DnsHeader.rcode(Memory.of(received), 0);
         return rcode == Rcode.FORMERR || rcode == Rcode.NOTIMP;
     }
@@ -212,14 +212,14 @@ final class QueryRace implements AutoCloseable {
                 && DnsHeader.rcode(answer, 0) != Rcode.NOERROR;
     }
 
-    private void end(Runner runner) {
-        runners.remove(runner);
-        runner.conversation.close();
+    private void end(Attempt attempt) {
+        attempts.remove(attempt);
+        attempt.conversation.close();
     }
 
     @Override
     public void close() {
-        runners.forEach(runner -> runner.conversation.close());
-        runners.clear();
+        attempts.forEach(attempt -> attempt.conversation.close());
+        attempts.clear();
     }
 }

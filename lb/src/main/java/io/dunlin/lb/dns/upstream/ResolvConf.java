@@ -103,10 +103,10 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
         return config.timeout(Duration.ofSeconds(seconds)).rounds(attempts);
     }
 
-    private static int option(String word, String name, int most, int before) {
+    private static int option(String word, String name, int max, int before) {
         String digits = word.startsWith(name) ? word.substring(name.length()) : "";
         boolean isNumber = !digits.isEmpty() && digits.chars().allMatch(each -> each >= '0' && each <= '9');
-        return isNumber ? Math.clamp(digits.length() > 9 ? most : Integer.parseInt(digits), 1, most) : before;
+        return isNumber ? Math.clamp(digits.length() > 9 ? max : Integer.parseInt(digits), 1, max) : before;
     }
 
     private static boolean addTo(List<IpAddress> nameservers, String word) {

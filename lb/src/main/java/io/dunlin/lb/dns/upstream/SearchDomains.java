@@ -48,16 +48,16 @@ final class SearchDomains {
      * Resolves a query like {@link Upstreams#ask(byte[], boolean, long)}. The time limit applies to each search domain
      * separately.
      */
-    byte @Nullable [] ask(byte[] query, boolean isStream, long mostNanos) {
-        byte[] answer = upstreams.ask(query, isStream, mostNanos);
-        if (answer == null || rcode(answer) == Rcode.NOERROR || !isShort(query)) {
+    byte @Nullable [] resolve(byte[] query, boolean isStream, long maxNanos) {
+        byte[] answer = upstreams.ask(query, isStream, maxNanos);
+        if (answer == null || rcode(answer) == Rcode.NOERROR || !isSingleLabel(query)) {
             return answer;
         }
         for (String domain : domains.get()) {
-            byte[] longer = longer(query, domain);
-            byte[] found = longer == null ? null : upstreams.ask(longer, isStream, mostNanos);
+            byte[] qualified = qualified(query, domain);
+            byte[] found = qualified == null ? null : upstreams.ask(qualified, isStream, maxNanos);
             if (found != null && rcode(found) == Rcode.NOERROR) {
-                return shortened(query, found);
+                return aliasResponse(query, found);
             }
         }
         return answer;
@@ -68,7 +68,7 @@ final class SearchDomains {
     }
 
     /** Returns whether the query is an A or AAAA query for a single-label name. */
-    private static boolean isShort(byte[] query) {
+    private static boolean isSingleLabel(byte[] query) {
         int end = new Records(query).end();
         int label = query[DnsHeader.LENGTH];
         int type = Memory.of(query).u16(end - 4);
@@ -78,7 +78,7 @@ final class SearchDomains {
     }
 
     /** Returns the query with the domain appended to its name, or null if the resulting name is invalid. */
-    private static byte @Nullable [] longer(byte[] query, String domain) {
+    private static byte @Nullable [] qualified(byte[] query, String domain) {
         int root = DnsHeader.LENGTH + 1 + query[DnsHeader.LENGTH];
         var message = new ByteArrayOutputStream();
         message.write(query, 0, root);
@@ -102,7 +102,7 @@ final class SearchDomains {
      * Converts the response for the qualified name into a response for the short name. Names are decompressed, because
      * their offsets change.
      */
-    private static byte[] shortened(byte[] query, byte[] found) {
+    private static byte[] aliasResponse(byte[] query, byte[] found) {
         var message = new ByteArrayOutputStream();
         message.write(found, 0, DnsHeader.LENGTH);
         message.write(query, DnsHeader.LENGTH, new Records(query).end() - DnsHeader.LENGTH);

@@ -25,7 +25,7 @@ public final class SocketExchange implements Exchange {
     private static final int FIRST_PORT = 1024;
     private static final int PORTS = 65_536 - FIRST_PORT;
     /** The number of random ports tried before falling back to the kernel's choice, which is easier to predict. */
-    private static final int TRIES = 16;
+    private static final int BIND_ATTEMPTS = 16;
 
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
@@ -56,7 +56,7 @@ public final class SocketExchange implements Exchange {
             throw e;
         }
         return new Conversation() {
-            private int size = Edns.LEAST_UDP_SIZE;
+            private int size = Edns.MIN_UDP_SIZE;
 
             @Override
             public void send(byte[] message) throws IOException {
@@ -89,7 +89,7 @@ public final class SocketExchange implements Exchange {
     }
 
     private void bind(DatagramSocket socket) throws IOException {
-        for (int i = 0; i < TRIES; i++) {
+        for (int i = 0; i < BIND_ATTEMPTS; i++) {
             try {
                 socket.bind(new InetSocketAddress(FIRST_PORT + random.nextInt(PORTS)));
                 return;

@@ -23,7 +23,7 @@ public final class StreamMessages {
      * The initial buffer size. The buffer grows as data arrives, because a peer can announce a large length and never
      * send the data.
      */
-    private static final int FIRST_BYTES = 4096;
+    private static final int INITIAL_BUFFER_SIZE = 4096;
 
     private StreamMessages() {}
 
@@ -58,7 +58,7 @@ public final class StreamMessages {
     private static byte @Nullable [] read(Socket socket, int length, long end, LongSupplier nanoClock)
             throws IOException {
         InputStream in = socket.getInputStream();
-        var bytes = new byte[Math.min(length, FIRST_BYTES)];
+        var bytes = new byte[Math.min(length, INITIAL_BUFFER_SIZE)];
         int have = 0;
         while (have < length) {
             if (have == bytes.length) {

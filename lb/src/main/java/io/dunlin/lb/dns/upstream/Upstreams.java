@@ -29,7 +29,7 @@ public final class Upstreams {
     static final long PENALTY_NANOS = 10_000_000_000L;
 
     /** How long to wait for a server before also querying the next one. */
-    static final long PATIENCE_NANOS = 1_500_000_000L;
+    static final long FAILOVER_DELAY_NANOS = 1_500_000_000L;
 
     private final Supplier<UpstreamConfig> configs;
     private final Predicate<IpAddress> isOwnGateway;
@@ -74,12 +74,12 @@ public final class Upstreams {
     /**
      * Like {@link #ask(byte[], boolean)}, with an overall time limit.
      *
-     * @param mostNanos the maximum time to wait
+     * @param maxNanos the maximum time to wait
      */
-    byte @Nullable [] ask(byte[] query, boolean isStream, long mostNanos) {
+    byte @Nullable [] ask(byte[] query, boolean isStream, long maxNanos) {
         try (var race = new QueryRace(exchange, random, nanoClock, query, isStream)) {
-            byte[] answer = run(race, configs.get(), isStream, mostNanos);
-            race.heard().forEach(silentUntil::remove);
+            byte[] answer = run(race, configs.get(), isStream, maxNanos);
+            race.responded().forEach(silentUntil::remove);
             race.silent().forEach(server -> silentUntil.put(server, nanoClock.getAsLong() + PENALTY_NANOS));
             if (answer == null) {
                 answer = race.refusal();
@@ -91,16 +91,16 @@ public final class Upstreams {
         }
     }
 
-    private byte @Nullable [] run(QueryRace race, UpstreamConfig config, boolean isStream, long mostNanos) {
+    private byte @Nullable [] run(QueryRace race, UpstreamConfig config, boolean isStream, long maxNanos) {
         long begin = nanoClock.getAsLong();
-        long most = areAllSilent(config) ? Math.min(mostNanos, PATIENCE_NANOS) : mostNanos;
-        long timeout = Math.min(config.timeout().toNanos(), most);
-        long patience = isStream ? timeout : Math.min(timeout, PATIENCE_NANOS);
+        long limit = areAllSilent(config) ? Math.min(maxNanos, FAILOVER_DELAY_NANOS) : maxNanos;
+        long timeout = Math.min(config.timeout().toNanos(), limit);
+        long failoverDelay = isStream ? timeout : Math.min(timeout, FAILOVER_DELAY_NANOS);
         for (int round = 0; round < config.rounds() && race.refusal() == null; round++) {
             for (InetSocketAddress server : inOrder(config)) {
-                long left = mostNanos - (nanoClock.getAsLong() - begin);
-                if (left > 0 && race.ask(server, Math.min(timeout, left))) {
-                    byte[] answer = race.await(Math.min(patience, left), server);
+                long left = maxNanos - (nanoClock.getAsLong() - begin);
+                if (left > 0 && race.start(server, Math.min(timeout, left))) {
+                    byte[] answer = race.await(Math.min(failoverDelay, left), server);
                     if (answer != null) {
                         return answer;
                     }
@@ -136,7 +136,7 @@ public final class Upstreams {
     private Iterable<InetSocketAddress> inOrder(UpstreamConfig config) {
         long now = nanoClock.getAsLong();
         var order = new ArrayList<InetSocketAddress>();
-        int heard = 0;
+        int responsive = 0;
         for (InetSocketAddress server : config.servers()) {
             if (server.isUnresolved() || isOwnGateway.test(IpAddress.of(server.getAddress()))) {
                 continue;
@@ -144,7 +144,7 @@ public final class Upstreams {
             if (isSilent(server, now)) {
                 order.add(server);
             } else {
-                order.add(heard++, server);
+                order.add(responsive++, server);
             }
         }
         return order;

@@ -48,7 +48,7 @@ class DigAndDnsmasqLiveTest {
     private DnsServer server;
 
     @BeforeEach
-    void begin() throws Exception {
+    void setUp() throws Exception {
         assumeTrue(Program.isInstalled("dig"), "no dig: bind9-dnsutils is not installed");
         assumeTrue(Program.isInstalled("dnsmasq"), "no dnsmasq: dnsmasq-base is not installed");
         List<String> records = new ArrayList<>(
@@ -81,7 +81,7 @@ class DigAndDnsmasqLiveTest {
             });
 
     @AfterEach
-    void end() throws Exception {
+    void tearDown() throws Exception {
         if (server != null) {
             server.close();
         }
@@ -110,7 +110,7 @@ class DigAndDnsmasqLiveTest {
     }
 
     @Test
-    void roundRobinTakesTurns() {
+    void roundRobinRotates() {
         var firsts = IntStream.range(0, 6)
                 .mapToObj(_ -> dig("+short", "rr").lines().findFirst().orElseThrow())
                 .toList();
@@ -119,7 +119,7 @@ class DigAndDnsmasqLiveTest {
     }
 
     @Test
-    void digAsksOverTcpForWhatIsTooLong() {
+    void digRetriesATruncatedAnswerOverTcp() {
         assertThat(dig("+short", "many").lines().filter(line -> line.startsWith("10.")))
                 .hasSize(300);
         assertThat(dig("many")).contains("Truncated, retrying in TCP mode", "ANSWER: 300");
@@ -127,7 +127,7 @@ class DigAndDnsmasqLiveTest {
     }
 
     @Test
-    void whatTheNetworkDoesNotKnowComesFromUpstream() {
+    void externalNamesAreResolvedUpstream() {
         assertThat(dig("+short", "outside.test", "A")).isEqualTo("192.0.2.7\n");
         assertThat(dig("+short", "outside.test", "AAAA")).isEqualTo("2001:db8::7\n");
         assertThat(dig("+tcp", "+short", "outside.test")).isEqualTo("192.0.2.7\n");
@@ -139,7 +139,7 @@ class DigAndDnsmasqLiveTest {
     }
 
     @Test
-    void serverKilledInTheMiddleIsNotMissed() {
+    void failsOverWhenAnUpstreamServerIsKilled() {
         assertThat(dig("+short", "outside.test")).isEqualTo("192.0.2.7\n");
         for (int i = 0; i < 20; i++) {
             if (i == 5) {

@@ -46,7 +46,7 @@ class DnsServerTest {
     private DnsServer server;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         nowhere = forwarder(List.of());
         Zone above = Zone.of(ZoneSpec.named("above"))
                 .with(edit -> edit.putRoundRobin(
@@ -62,7 +62,7 @@ class DnsServerTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         server.close();
         up.close();
         upper.close();
@@ -76,7 +76,7 @@ class DnsServerTest {
     }
 
     @Test
-    void longAnswerFromAboveIsAskedForOverTcpAsItCame() throws IOException {
+    void aTcpQueryIsForwardedOverTcp() throws IOException {
         Message cut = askUdp(query("many"));
         assertThat(cut.getHeader().getFlag(Flags.TC)).isTrue();
         Message whole = askTcp(query("many"));
@@ -85,7 +85,7 @@ class DnsServerTest {
     }
 
     @Test
-    void whatNobodyKnowsFails() throws IOException {
+    void anUnresolvableNameFails() throws IOException {
         assertThat(askUdp(query("nowhere.test")).getRcode()).isEqualTo(Rcode.SERVFAIL);
         assertThat(askTcp(query("nowhere.test")).getRcode()).isEqualTo(Rcode.SERVFAIL);
         upper.close();

@@ -159,7 +159,7 @@ class ResolversNamespaceTest {
     }
 
     @Test
-    void gnuCLibraryAsksOverIpv6Too() throws IOException {
+    void glibcAlsoQueriesOverIpv6() throws IOException {
         writeResolvConf("fd00::1");
         assertThat(run("getent", "ahostsv4", "web")).startsWith("10.0.0.100 ");
         assertThat(run("getent", "ahostsv4", "many").lines().filter(line -> line.contains("STREAM")))
@@ -184,7 +184,7 @@ class ResolversNamespaceTest {
     }
 
     @Test
-    void digAsksOverTcpAndGetsWhatIsThere() {
+    void digResolvesOverTcp() {
         for (String gateway : List.of("@10.0.0.1", "@fd00::1")) {
             assertThat(dig(gateway, "+tcp", "+short", "web")).isEqualTo("10.0.0.100\n");
             assertThat(dig(gateway, "+short", "many").lines().filter(line -> line.startsWith("10.")))

@@ -48,7 +48,7 @@ class CachingResolverTest {
     private CachingResolver resolver;
 
     @BeforeEach
-    void begin() {
+    void setUp() {
         var upstreams = new Upstreams(() -> config, _ -> false, servers, new Random(1), () -> servers.nowNanos);
         resolver = new CachingResolver(upstreams, new SearchDomains(upstreams, () -> domains), background::add);
         servers.put(SERVER, sent -> List.of(addresses(sent, TTL, 1)));
@@ -101,7 +101,7 @@ class CachingResolverTest {
     }
 
     private Message ask(Message query) {
-        Message answer = message(Objects.requireNonNull(resolver.ask(query.toWire(), false)));
+        Message answer = message(Objects.requireNonNull(resolver.resolve(query.toWire(), false)));
         assertThat(answer.getHeader().getID()).isEqualTo(query.getHeader().getID());
         assertThat(answer.getQuestion().getName().toString())
                 .isEqualTo(query.getQuestion().getName().toString());
@@ -112,7 +112,7 @@ class CachingResolverTest {
         return answer.getSection(Section.ANSWER).getFirst().getTTL();
     }
 
-    private void pass(long seconds) {
+    private void advanceTime(long seconds) {
         servers.nowNanos += Duration.ofSeconds(seconds).toNanos();
     }
 
@@ -123,18 +123,18 @@ class CachingResolverTest {
     }
 
     @Test
-    void anAnswerIsGivenAgainUntilItsTimeIsOver() {
+    void cachesAnAnswerUntilItsTtlExpires() {
         assertThat(ttl(ask(query("www.test.")))).isEqualTo(TTL);
-        pass(60);
+        advanceTime(60);
         assertThat(ttl(ask(query("WWW.Test.")))).as("in the asker's spelling").isEqualTo(TTL - 60);
         assertThat(servers.asked).hasSize(1);
-        pass(40);
+        advanceTime(40);
         assertThat(ttl(ask(query("www.test.")))).isEqualTo(TTL);
         assertThat(servers.asked).hasSize(2);
     }
 
     @Test
-    void whatMakesAnotherAnswerIsAskedForApart() {
+    void cachesDifferentQuestionsSeparately() {
         ask(query("www.test."));
         Message noCheck = query("www.test.");
         noCheck.getHeader().setFlag(Flags.CD);
@@ -143,7 +143,7 @@ class CachingResolverTest {
         Message ipv6 = Message.newQuery(Record.newRecord(name("www.test."), Type.AAAA, DClass.IN));
         for (Message query : List.of(noCheck, signed, ipv6, query("ww.test."))) {
             int before = servers.asked.size();
-            resolver.ask(query.toWire(), false);
+            resolver.resolve(query.toWire(), false);
             assertThat(servers.asked).hasSize(before + 1);
         }
         Message near = query("www.test.");
@@ -151,13 +151,13 @@ class CachingResolverTest {
                 new OPTRecord(1232, 0, 0, 0, List.of(new ClientSubnetOption(32, SERVER.getAddress()))),
                 Section.ADDITIONAL);
         for (int i = 0; i < 2; i++) {
-            resolver.ask(near.toWire(), false);
+            resolver.resolve(near.toWire(), false);
         }
         assertThat(servers.asked).as("for one network alone").hasSize(7);
     }
 
     @Test
-    void ednsAndLengthAreTheAskersOwn() {
+    void ednsAndTruncationFollowEachClientsQuery() {
         servers.put(SERVER, sent -> List.of(addresses(sent, TTL, 60)));
         Message modern = query("many.test.");
         modern.addRecord(new OPTRecord(4096, 0, 0), Section.ADDITIONAL);
@@ -168,24 +168,25 @@ class CachingResolverTest {
         Message old = ask(query("many.test."));
         assertThat(old.getOPT()).isNull();
         assertThat(old.getHeader().getFlag(Flags.TC)).as("more than 512 bytes").isTrue();
-        byte[] stream = Objects.requireNonNull(resolver.ask(query("many.test.").toWire(), true));
+        byte[] stream =
+                Objects.requireNonNull(resolver.resolve(query("many.test.").toWire(), true));
         assertThat(message(stream).getSection(Section.ANSWER)).hasSize(60);
         assertThat(servers.asked).hasSize(1);
     }
 
     /** See RFC 2308 sections 3 and 5. */
     @Test
-    void nothingIsRememberedAsLongAsItsAuthoritySays() {
+    void cachesANegativeAnswerAccordingToItsSoa() {
         for (int rcode : new int[] {Rcode.NXDOMAIN, Rcode.NOERROR}) {
             servers.asked.clear();
             servers.put(SERVER, sent -> List.of(nothing(sent, rcode, 50, 20)));
             Message query = query("no-" + rcode + ".test.");
             assertThat(ask(query).getRcode()).isEqualTo(rcode);
-            pass(15);
+            advanceTime(15);
             Message again = ask(query);
             assertThat(again.getRcode()).isEqualTo(rcode);
             assertThat(again.getSection(Section.AUTHORITY).getFirst().getTTL()).isEqualTo(5);
-            pass(5);
+            advanceTime(5);
             ask(query);
             assertThat(servers.asked).hasSize(2);
         }
@@ -197,7 +198,7 @@ class CachingResolverTest {
     }
 
     @Test
-    void failuresAndWhatMayNotBeKeptAreAskedForAgain() {
+    void doesNotCacheFailuresOrUncacheableAnswers() {
         for (int rcode : new int[] {Rcode.SERVFAIL, Rcode.REFUSED}) {
             servers.put(SERVER, sent -> List.of(response(sent, rcode)));
             ask(query("www.test."));
@@ -209,13 +210,13 @@ class CachingResolverTest {
     }
 
     @Test
-    void whatIsAskedForOftenIsAskedForAgainBeforeItEnds() {
+    void refreshesAPopularAnswerBeforeItExpires() {
         ask(query("seldom.test."));
-        for (int i = 0; i < CachingResolver.OFTEN; i++) {
+        for (int i = 0; i < CachingResolver.PREFETCH_MIN_HITS; i++) {
             ask(query("often.test."));
         }
-        pass(91);
-        assertThat(resolver.known(query("often.test.").toWire(), false))
+        advanceTime(91);
+        assertThat(resolver.cached(query("often.test.").toWire(), false))
                 .as("after a look at the host")
                 .isNull();
         assertThat(ttl(ask(query("often.test.")))).isEqualTo(9);
@@ -229,43 +230,43 @@ class CachingResolverTest {
     }
 
     @Test
-    void anOldAnswerIsGivenWhileNoServerAnswers() {
+    void servesAStaleAnswerWhileNoServerResponds() {
         ask(query("www.test."));
         servers.put(SERVER, _ -> List.of());
-        pass(3600);
+        advanceTime(3600);
         long before = servers.nowNanos;
         assertThat(ttl(ask(query("www.test.")))).isEqualTo(30);
-        assertThat(servers.nowNanos - before).isLessThanOrEqualTo(CachingResolver.STALE_PATIENCE_NANOS);
+        assertThat(servers.nowNanos - before).isLessThanOrEqualTo(CachingResolver.STALE_TIMEOUT_NANOS);
         before = servers.nowNanos;
         assertThat(ttl(ask(query("www.test.")))).isEqualTo(30);
-        assertThat(resolver.known(query("www.test.").toWire(), false)).isNotNull();
+        assertThat(resolver.cached(query("www.test.").toWire(), false)).isNotNull();
         assertThat(servers.nowNanos).as("without waiting").isEqualTo(before);
         runBackground();
         assertThat(background).isEmpty();
 
         servers.put(SERVER, sent -> List.of(addresses(sent, TTL, 1)));
-        pass(31);
+        advanceTime(31);
         assertThat(ttl(ask(query("www.test.")))).isEqualTo(TTL);
         servers.put(SERVER, sent -> List.of(response(sent, Rcode.SERVFAIL)));
-        pass(TTL);
+        advanceTime(TTL);
         assertThat(ttl(ask(query("www.test."))))
                 .as("of a server that knows nobody")
                 .isEqualTo(30);
-        pass(AnswerCache.STALE.toSeconds() + TTL);
+        advanceTime(AnswerCache.STALE.toSeconds() + TTL);
         assertThat(ask(query("www.test.")).getRcode()).isEqualTo(Rcode.SERVFAIL);
     }
 
     @Test
-    void aHostThatMovesForgetsWhatItsServersSaid() {
+    void clearsTheCacheWhenTheHostsServersChange() {
         ask(query("www.test."));
         servers.put(OTHER, sent -> List.of(addresses(sent, 7, 1)));
         config = config.servers(List.of(OTHER));
-        assertThat(ttl(message(
-                        Objects.requireNonNull(resolver.known(query("www.test.").toWire(), false)))))
+        assertThat(ttl(message(Objects.requireNonNull(
+                        resolver.cached(query("www.test.").toWire(), false)))))
                 .as("for a second at most")
                 .isEqualTo(TTL);
-        pass(1);
-        assertThat(resolver.known(query("www.test.").toWire(), false)).isNull();
+        advanceTime(1);
+        assertThat(resolver.cached(query("www.test.").toWire(), false)).isNull();
         assertThat(ttl(ask(query("www.test.")))).isEqualTo(7);
     }
 
@@ -299,7 +300,7 @@ class CachingResolverTest {
     }
 
     @Test
-    void aFloodOfNamesTakesNoMoreThanItsRoom() {
+    void aFloodOfNamesStaysWithinTheCacheLimit() {
         var cache = new AnswerCache(() -> servers.nowNanos);
         IntStream.range(0, 40_000).forEach(i -> {
             byte[] query = query("name-" + i + ".test.").toWire();
@@ -311,7 +312,7 @@ class CachingResolverTest {
     }
 
     @Test
-    void whatCannotBeReadIsNotKept() {
+    void doesNotCacheMalformedAnswers() {
         byte[] query = query("www.test.").toWire();
         byte[] whole = addresses(query, TTL, 3);
         for (int length = query.length; length < whole.length; length++) {

@@ -27,7 +27,7 @@ class ForwarderTest {
             .inFlight(4, 2);
 
     @Test
-    void takesSoManyAndSoManyOfEachAndAnswersEach() throws InterruptedException {
+    void enforcesTotalAndPerClientLimitsAndAnswersEveryQuery() throws InterruptedException {
         try (Forwarder forwarder = forwarder()) {
             assertThat(List.of("a", "a", "a", "b", "b", "c"))
                     .extracting(asker -> forward(forwarder, asker))
@@ -43,7 +43,7 @@ class ForwarderTest {
     }
 
     @Test
-    void whatIsUnderWayWhenItClosesIsAnsweredThatThereIsNone() throws InterruptedException {
+    void closingFailsTheQueriesInFlight() throws InterruptedException {
         Forwarder forwarder = forwarder();
         assertThat(forward(forwarder, "a")).isTrue();
         forwarder.close();

@@ -30,7 +30,7 @@ class ResolvConfTest {
     }
 
     @Test
-    void lastSearchOrDomainCounts() {
+    void theLastSearchOrDomainLineWins() {
         assertThat(ResolvConf.parse("domain a.example\nsearch b.example c.example\n", leftOut::add)
                         .search())
                 .containsExactly("b.example", "c.example");
@@ -40,7 +40,7 @@ class ResolvConfTest {
     }
 
     @Test
-    void leavesOutWhatIsNoAddressAndSaysSo() {
+    void skipsAndReportsInvalidAddresses() {
         ResolvConf read = ResolvConf.parse(
                 "nameserver fe80::1%eth0\nnameserver\nnameserver dns.example\nnameserver 192.0.2.9\n", leftOut::add);
         assertThat(read.nameservers()).map(IpAddress::toString).containsExactly("192.0.2.9");
@@ -48,7 +48,7 @@ class ResolvConfTest {
     }
 
     @Test
-    void takesAsManyServersAsAreAsked() {
+    void limitsTheNumberOfServers() {
         var text = new StringBuilder();
         for (int i = 0; i < 100; i++) {
             text.append("nameserver 192.0.2.").append(i).append('\n');
@@ -59,7 +59,7 @@ class ResolvConfTest {
     }
 
     @Test
-    void emptyFileNamesNobody() {
+    void anEmptyFileHasNoServers() {
         assertThat(ResolvConf.parse("", leftOut::add)).isEqualTo(new ResolvConf(List.of(), List.of()));
     }
 
@@ -80,7 +80,7 @@ class ResolvConfTest {
 
     /** resolv.conf(5): "If no nameserver entries are present, the default is to use the name server on the local machine". */
     @Test
-    void withoutAServerTheLocalMachineIsAskedAsTheCLibraryDoes() {
+    void defaultsToTheLocalHostLikeTheCLibrary() {
         for (String text : List.of("", "search example.com\n", "# nameserver 192.0.2.1\n")) {
             assertThat(upstream(text))
                     .isEqualTo(of("127.0.0.1").timeout(Duration.ofSeconds(5)).rounds(2));
@@ -101,7 +101,7 @@ class ResolvConfTest {
     }
 
     @Test
-    void optionsSayHowLongAndHowOften() {
+    void optionsSetTheTimeoutAndAttempts() {
         assertThat(upstream("nameserver 192.0.2.1\noptions edns0 timeout:1 attempts:3\n"))
                 .isEqualTo(of("192.0.2.1").timeout(Duration.ofSeconds(1)).rounds(3));
         assertThat(upstream("nameserver 192.0.2.1\noptions timeout:0 attempts:99999999999 timeout:\n"))

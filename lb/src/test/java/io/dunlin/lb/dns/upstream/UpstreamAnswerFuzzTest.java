@@ -38,7 +38,7 @@ class UpstreamAnswerFuzzTest {
         });
         var config = UpstreamConfig.of(List.of()).servers(List.of(SERVER));
         var upstreams = new Upstreams(() -> config, _ -> false, servers, new Random(1), () -> servers.nowNanos);
-        byte[] found = new SearchDomains(upstreams, () -> List.of("corp.test")).ask(query, false, Long.MAX_VALUE);
+        byte[] found = new SearchDomains(upstreams, () -> List.of("corp.test")).resolve(query, false, Long.MAX_VALUE);
         assertThat(found == null || Question.isAnswered(query, found)).isTrue();
         byte[] taken = upstreams.ask(query, false);
         if (taken != null) {

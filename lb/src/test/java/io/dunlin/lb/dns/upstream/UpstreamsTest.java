@@ -39,7 +39,7 @@ class UpstreamsTest {
     private final Upstreams upstreams = upstreams(address -> false);
 
     @Test
-    void firstServerThatAnswersIsTheLastThatIsAsked() {
+    void stopsAtTheFirstServerThatResponds() {
         servers.put(FIRST, UpstreamsTest::good);
         servers.put(SECOND, UpstreamsTest::good);
         assertThat(ask()).isEqualTo(response(query(), Rcode.NOERROR));
@@ -47,7 +47,7 @@ class UpstreamsTest {
     }
 
     @Test
-    void silentServerIsGivenUpAfterItsTimeAndAskedLastForAWhile() {
+    void aSilentServerTimesOutAndIsTemporarilyQueriedLast() {
         servers.put(FIRST, UpstreamsTest::silent);
         servers.put(SECOND, UpstreamsTest::good);
         assertThat(ask()).isNotNull();
@@ -60,7 +60,7 @@ class UpstreamsTest {
     }
 
     @Test
-    void serverThatNobodyListensAtCostsNoTime() {
+    void anUnreachableServerCostsNoTime() {
         servers.put(THIRD, UpstreamsTest::good);
         assertThat(ask()).isNotNull();
         assertThat(servers.nowNanos).isLessThan(Duration.ofMillis(2).toNanos());
@@ -68,7 +68,7 @@ class UpstreamsTest {
     }
 
     @Test
-    void withAllServersDeadThereIsNoAnswerAfterATimeEach() {
+    void failsAfterEveryServerTimesOut() {
         servers.put(FIRST, UpstreamsTest::silent);
         servers.put(SECOND, UpstreamsTest::silent);
         servers.put(THIRD, UpstreamsTest::silent);
@@ -77,7 +77,7 @@ class UpstreamsTest {
     }
 
     @Test
-    void serversThatChangedAreAskedByTheNextQuery() {
+    void theNextQueryUsesChangedServers() {
         servers.put(FIRST, UpstreamsTest::good);
         servers.put(SECOND, UpstreamsTest::good);
         var now = new AtomicReference<>(UpstreamConfig.of(List.of()).servers(List.of(FIRST)));
@@ -95,7 +95,7 @@ class UpstreamsTest {
     }
 
     @Test
-    void ourOwnGatewaysAreNeverAsked() {
+    void neverQueriesItsOwnGateways() {
         servers.put(FIRST, UpstreamsTest::good);
         servers.put(SECOND, UpstreamsTest::good);
         Upstreams careful = upstreams(address -> address.equals(IpAddress.parse("192.0.2.1")));
@@ -107,7 +107,7 @@ class UpstreamsTest {
     }
 
     @Test
-    void refusalIsPassedOnWhereNobodyKnowsBetter() {
+    void returnsARefusalIfNoServerDoesBetter() {
         servers.put(FIRST, query -> List.of(response(query, Rcode.SERVFAIL)));
         servers.put(SECOND, query -> List.of(response(query, Rcode.REFUSED)));
         assertThat(ask()).isEqualTo(response(query(), Rcode.REFUSED));
@@ -116,7 +116,7 @@ class UpstreamsTest {
     }
 
     @Test
-    void whatIsNoAnswerToTheQueryIsNotTaken() {
+    void ignoresResponsesThatDoNotMatchTheQuery() {
         servers.put(FIRST, query -> {
             byte[] otherId = response(query, Rcode.NOERROR);
             otherId[1] ^= 1;
@@ -131,7 +131,7 @@ class UpstreamsTest {
     }
 
     @Test
-    void floodOfWrongAnswersDoesNotMakeItWaitLonger() {
+    void aFloodOfWrongAnswersDoesNotExtendTheTimeout() {
         servers.put(FIRST, query -> {
             byte[] wrong = response(query, Rcode.NOERROR);
             wrong[0] ^= 1;
@@ -143,7 +143,7 @@ class UpstreamsTest {
     }
 
     @Test
-    void eachQueryGoesOutWithAnIdOfItsOwn() {
+    void eachQueryGetsItsOwnId() {
         servers.put(FIRST, UpstreamsTest::good);
         for (int i = 0; i < 100; i++) {
             assertThat(DnsHeader.id(Memory.of(Objects.requireNonNull(ask())), 0))
@@ -153,7 +153,7 @@ class UpstreamsTest {
     }
 
     @Test
-    void ednsAndAllElsePassesUntouched() throws Exception {
+    void passesEdnsAndOtherDataUnchanged() throws Exception {
         Message query = new Message(query());
         query.addRecord(new OPTRecord(4096, 0, 0, ExtendedFlags.DO), Section.ADDITIONAL);
         byte[] bytes = query.toWire();
@@ -167,7 +167,7 @@ class UpstreamsTest {
 
     /** Servers without EDNS support respond with FORMERR, and old ones omit the question (RFC 6891 section 7). */
     @Test
-    void serverThatDoesNotKnowEdnsIsAskedWithoutIt() throws Exception {
+    void retriesWithoutEdnsIfTheServerLacksIt() throws Exception {
         Message query = new Message(query());
         query.addRecord(new OPTRecord(1232, 0, 0), Section.ADDITIONAL);
         for (boolean repeatsQuestion : new boolean[] {false, true}) {
@@ -176,7 +176,7 @@ class UpstreamsTest {
                 if (!repeatsQuestion) {
                     DnsHeader.setCounts(Memory.of(error), 0, 0, 0, 0, 0);
                 }
-                return List.of(Edns.isIn(sent) ? error : response(sent, Rcode.NOERROR));
+                return List.of(Edns.isPresent(sent) ? error : response(sent, Rcode.NOERROR));
             });
             assertThat(upstreams.ask(query.toWire(), false)).isEqualTo(response(query(), Rcode.NOERROR));
         }
@@ -185,7 +185,7 @@ class UpstreamsTest {
     }
 
     @Test
-    void bareRefusalIsNotWaitedFor() {
+    void aHeaderOnlyRefusalEndsTheWait() {
         servers.put(FIRST, query -> {
             byte[] refusal = Arrays.copyOf(response(query, Rcode.REFUSED), 12);
             DnsHeader.setCounts(Memory.of(refusal), 0, 0, 0, 0, 0);
@@ -197,12 +197,12 @@ class UpstreamsTest {
     }
 
     @Test
-    void slowServerIsListenedToWhileTheNextIsAsked() {
-        var patient = patient(FIRST, SECOND);
+    void acceptsASlowResponseWhileQueryingTheNextServer() {
+        var withDefaultTimeouts = withDefaultTimeouts(FIRST, SECOND);
         servers.put(FIRST, UpstreamsTest::good);
         servers.put(SECOND, UpstreamsTest::silent);
         servers.delays.put(FIRST, Duration.ofMillis(2500));
-        assertThat(patient.ask(query(), false)).isEqualTo(response(query(), Rcode.NOERROR));
+        assertThat(withDefaultTimeouts.ask(query(), false)).isEqualTo(response(query(), Rcode.NOERROR));
         assertThat(servers.nowNanos)
                 .isBetween(
                         Duration.ofMillis(2500).toNanos(),
@@ -212,45 +212,46 @@ class UpstreamsTest {
     }
 
     @Test
-    void deadServerCostsNoMoreThanItsPatienceWhereAnotherAnswers() {
+    void aDeadServerCostsOnlyTheFailoverDelay() {
         servers.put(FIRST, UpstreamsTest::silent);
         servers.put(SECOND, UpstreamsTest::good);
-        assertThat(patient(FIRST, SECOND).ask(query(), false)).isNotNull();
-        assertThat(servers.nowNanos).isLessThan(Upstreams.PATIENCE_NANOS + 100_000_000);
+        assertThat(withDefaultTimeouts(FIRST, SECOND).ask(query(), false)).isNotNull();
+        assertThat(servers.nowNanos).isLessThan(Upstreams.FAILOVER_DELAY_NANOS + 100_000_000);
     }
 
     @Test
-    void whileAllAreSilentNobodyWaitsAsLongAsTheFirst() {
+    void failsFasterWhileAllServersAreSilent() {
         servers.put(FIRST, UpstreamsTest::silent);
-        Upstreams patient = patient(FIRST);
-        assertThat(patient.ask(query(), false)).isNull();
+        Upstreams withDefaultTimeouts = withDefaultTimeouts(FIRST);
+        assertThat(withDefaultTimeouts.ask(query(), false)).isNull();
         assertThat(servers.nowNanos)
-                .isEqualTo(Upstreams.PATIENCE_NANOS + Duration.ofSeconds(5).toNanos());
+                .isEqualTo(
+                        Upstreams.FAILOVER_DELAY_NANOS + Duration.ofSeconds(5).toNanos());
         long before = servers.nowNanos;
-        assertThat(patient.ask(query(), false)).isNull();
-        assertThat(servers.nowNanos - before).isEqualTo(2 * Upstreams.PATIENCE_NANOS);
+        assertThat(withDefaultTimeouts.ask(query(), false)).isNull();
+        assertThat(servers.nowNanos - before).isEqualTo(2 * Upstreams.FAILOVER_DELAY_NANOS);
         servers.nowNanos += Upstreams.PENALTY_NANOS;
         servers.put(FIRST, UpstreamsTest::good);
         servers.delays.put(FIRST, Duration.ofSeconds(4));
-        assertThat(patient.ask(query(), false)).isNotNull();
+        assertThat(withDefaultTimeouts.ask(query(), false)).isNotNull();
     }
 
     @Test
     void oneSlowServerIsEnough() {
         servers.put(FIRST, UpstreamsTest::good);
         servers.delays.put(FIRST, Duration.ofSeconds(4));
-        assertThat(patient(FIRST).ask(query(), false)).isNotNull();
+        assertThat(withDefaultTimeouts(FIRST).ask(query(), false)).isNotNull();
         assertThat(servers.open).isZero();
     }
 
     /** Returns a client with the default timeouts of a resolv.conf that has no options. */
-    private Upstreams patient(InetSocketAddress... all) {
+    private Upstreams withDefaultTimeouts(InetSocketAddress... all) {
         UpstreamConfig config = ResolvConf.upstream("", _ -> 0, _ -> {}).servers(List.of(all));
         return new Upstreams(() -> config, _ -> false, servers, new Random(1), () -> servers.nowNanos);
     }
 
     @Test
-    void serverThatForgetsTheCaseOfLettersIsCorrected() {
+    void restoresTheLetterCaseThatAServerLost() {
         servers.put(FIRST, query -> {
             byte[] lower = response(query, Rcode.NOERROR);
             lower[13] |= 0x20;

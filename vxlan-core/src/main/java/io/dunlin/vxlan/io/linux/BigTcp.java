@@ -18,22 +18,22 @@ import io.dunlin.vxlan.wire.TcpHeader;
  */
 final class BigTcp {
     /** The maximum number of iovecs per packet: one for the headers and one for each segment's payload. */
-    static final int MOST_PIECES = 512;
+    static final int MAX_IOVECS = 512;
 
     /**
      * The maximum payload size. The kernel stores a packet in at most 17 fragments of 32 KiB (MAX_SKB_FRAGS,
      * tun_alloc_skb).
      */
-    private static final int MOST_BYTES = 480 << 10;
+    private static final int MAX_BYTES = 480 << 10;
 
-    private static final int LONGEST_ORDINARY = 65_535;
+    private static final int MAX_REGULAR_PACKET = 65_535;
     private static final int IP = VirtioNetHeader.LENGTH;
     private static final int TCP = IP + Ipv4Header.LENGTH;
 
     private final Memory head = Memory.allocate(PacketBatch.HEAD_ROOM);
 
     /** The indexes of the GRO packets selected by the last {@link #gather}. */
-    private final int[] chosen = new int[MOST_PIECES / 2];
+    private final int[] chosen = new int[MAX_IOVECS / 2];
 
     private int count;
 
@@ -54,7 +54,7 @@ final class BigTcp {
         }
         int headers = Ipv4Header.LENGTH + TcpHeader.headerLength(batch.memory(), batch.transport(first));
         int payload = choose(batch, first, to, headers);
-        if (headers + payload <= LONGEST_ORDINARY) {
+        if (headers + payload <= MAX_REGULAR_PACKET) {
             return false;
         }
         writeHead(batch, first, headers, payload);
@@ -83,14 +83,14 @@ final class BigTcp {
 
     /** Selects the packets to merge and returns their total payload size in bytes. */
     private int choose(PacketBatch batch, int first, int to, int headers) {
-        int most = Math.min(MOST_BYTES, (MOST_PIECES - 1) * batch.segmentSize(first));
+        int maxPayload = Math.min(MAX_BYTES, (MAX_IOVECS - 1) * batch.segmentSize(first));
         int payload = payload(batch, first, headers);
         chosen[0] = first;
         count = 1;
         for (int i = following(batch, first, to); i < to; i = following(batch, i, to)) {
             if ((flags(batch, chosen[count - 1]) & TcpHeader.FLAG_FIN) != 0
                     || !follows(batch, first, i, headers, payload)
-                    || payload + payload(batch, i, headers) > most) {
+                    || payload + payload(batch, i, headers) > maxPayload) {
                 break;
             }
             payload += payload(batch, i, headers);

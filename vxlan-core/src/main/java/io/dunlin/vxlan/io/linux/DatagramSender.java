@@ -30,8 +30,8 @@ final class DatagramSender {
     private final Call call;
     private final MessageArray messages;
     private final boolean segmenting;
-    private final int mostDatagrams;
-    private final UncutPeers uncut = new UncutPeers();
+    private final int maxDatagrams;
+    private final NonGsoPeers nonGsoPeers = new NonGsoPeers();
 
     private int socket;
 
@@ -58,7 +58,7 @@ final class DatagramSender {
     }
 
     DatagramSender(int family, int port, boolean segmenting, KernelRelease kernel, Call call) {
-        this.mostDatagrams = kernel.mostDatagrams();
+        this.maxDatagrams = kernel.mostDatagrams();
         this.call = call;
         this.messages = new MessageArray(family, port, PIECES);
         this.segmenting = segmenting;
@@ -93,12 +93,12 @@ final class DatagramSender {
         long memory = batch.memory().address();
         int segments = batch.segments(index);
         if (mayGrow
-                && (datagrams[count - 1] + segments > mostDatagrams || bytes + batch.totalLength(index) > MAX_BYTES)) {
+                && (datagrams[count - 1] + segments > maxDatagrams || bytes + batch.totalLength(index) > MAX_BYTES)) {
             // start a new message: a packet split across two messages would become two GRO packets at the receiver
             mayGrow = false;
         }
         if (batch.isSideBySide(index)) {
-            addSideBySide(batch, index);
+            addContiguous(batch, index);
             return;
         }
         int headBytes = batch.headLength(index);
@@ -112,7 +112,7 @@ final class DatagramSender {
         }
     }
 
-    private void addSideBySide(PacketBatch batch, int index) {
+    private void addContiguous(PacketBatch batch, int index) {
         int k = 0;
         while (k < batch.segments(index)) {
             int length = batch.datagramLength(index, k);
@@ -133,8 +133,8 @@ final class DatagramSender {
         if (!mayGrow) {
             return 1;
         }
-        int fitting = Math.min(mostDatagrams - datagrams[count - 1], (MAX_BYTES - bytes) / length);
-        fitting = Math.min(fitting, messages.pieces.left() / PIECES_PER_DATAGRAM - 1);
+        int fitting = Math.min(maxDatagrams - datagrams[count - 1], (MAX_BYTES - bytes) / length);
+        fitting = Math.min(fitting, messages.pieces.remaining() / PIECES_PER_DATAGRAM - 1);
         int more = Math.max(0, Math.min(fitting, batch.segments(index) - k - 2));
         datagrams[count - 1] += more;
         bytes += more * length;
@@ -159,7 +159,7 @@ final class DatagramSender {
     private void addDatagram(PacketBatch batch, int index, int length) {
         if (!mayGrow || !fitsLast(batch, index, length)) {
             endLast();
-            if (count == MessageArray.CAPACITY || messages.pieces.left() < PIECES_PER_DATAGRAM) {
+            if (count == MessageArray.CAPACITY || messages.pieces.remaining() < PIECES_PER_DATAGRAM) {
                 flush(batch);
             }
             messages.setPeer(count, batch.peerHigh(index), batch.peerLow(index), batch.peerPort(index));
@@ -175,16 +175,16 @@ final class DatagramSender {
         mayGrow = segmenting
                 && length == size
                 && length > 0
-                && !uncut.contains(batch.peerHigh(index), batch.peerLow(index));
+                && !nonGsoPeers.contains(batch.peerHigh(index), batch.peerLow(index));
     }
 
     private boolean fitsLast(PacketBatch batch, int index, int length) {
         int peerOf = packetOf[firstPiece[count - 1]];
         return length <= size
                 && length > 0 // UDP_SEGMENT cannot produce an empty datagram
-                && datagrams[count - 1] < mostDatagrams
+                && datagrams[count - 1] < maxDatagrams
                 && bytes + length <= MAX_BYTES
-                && messages.pieces.left() >= PIECES_PER_DATAGRAM
+                && messages.pieces.remaining() >= PIECES_PER_DATAGRAM
                 && batch.peerLow(index) == batch.peerLow(peerOf)
                 && batch.peerHigh(index) == batch.peerHigh(peerOf)
                 && batch.peerPort(index) == batch.peerPort(peerOf)
@@ -225,20 +225,20 @@ final class DatagramSender {
     }
 
     /** @return the number of messages sent, or the negated errno */
-    private int send(int message, int several) {
+    private int send(int message, int messageCount) {
         int sent;
         do {
-            sent = call.send(state, socket, messages.address(message), several, SocketCalls.MSG_DONTWAIT);
+            sent = call.send(state, socket, messages.address(message), messageCount, SocketCalls.MSG_DONTWAIT);
         } while (sent == -Errno.EINTR);
         return sent;
     }
 
     private void refused(PacketBatch batch, int message, int errno) {
-        boolean mayBeCutting = errno == Errno.EIO || errno == Errno.EINVAL || errno == Errno.EMSGSIZE;
-        if (datagrams[message] > 1 && mayBeCutting) {
+        boolean mayBeGsoError = errno == Errno.EIO || errno == Errno.EINVAL || errno == Errno.EMSGSIZE;
+        if (datagrams[message] > 1 && mayBeGsoError) {
             if (errno == Errno.EIO) {
                 int index = packetOf[firstPiece[message]];
-                uncut.add(batch.peerHigh(index), batch.peerLow(index));
+                nonGsoPeers.add(batch.peerHigh(index), batch.peerLow(index));
             }
             sendOneByOne(batch, message);
             return;

@@ -175,12 +175,12 @@ public final class EpollPoller implements Poller {
     public int poll(long timeoutNanos) throws IOException {
         readyCount = 0;
         boolean raised = phase == RAISED && takeRaise();
-        askMemory();
+        pollMemorySources();
         int milliseconds = raised || readyCount > 0 ? 0 : milliseconds(timeoutNanos);
         boolean waiting = milliseconds != 0 && PHASE.compareAndSet(this, RUNNING, WAITING);
         int count = EpollCalls.await(state, epoll, events.address(), MAX_EVENTS, waiting ? milliseconds : 0);
         if (milliseconds != 0 && takeRaise()) {
-            askMemory(); // no duplicates: the poll only waits if the first check found nothing
+            pollMemorySources(); // no duplicates: the poll only waits if the first check found nothing
         }
         if (count < 0) {
             throw new LinuxException("epoll_wait", "poller", -count);
@@ -204,7 +204,7 @@ public final class EpollPoller implements Poller {
         return (int) PHASE.getAndSet(this, RUNNING) == RAISED;
     }
 
-    private void askMemory() {
+    private void pollMemorySources() {
         for (int slot = 0; slot < slots; slot++) {
             Pollable source = sources[slot];
             if (source != null && source.descriptor() == Pollable.NO_DESCRIPTOR && source.isReady()) {

@@ -47,7 +47,7 @@ final class FileCalls {
     }
 
     static int write(CallState state, int descriptor, long address, int bytes) {
-        return WRITE.callOften(state, descriptor, address, bytes, 0, 0);
+        return WRITE.callOnHotPath(state, descriptor, address, bytes, 0, 0);
     }
 
     /** Calls write(2) and ignores errors. Thread-safe. */
@@ -57,7 +57,7 @@ final class FileCalls {
 
     /** @param pieces the address of {@code count} iovec structures, as stored by {@link IovecArray} */
     static int writev(CallState state, int descriptor, long pieces, int count) {
-        return WRITEV.callOften(state, descriptor, pieces, count, 0, 0);
+        return WRITEV.callOnHotPath(state, descriptor, pieces, count, 0, 0);
     }
 
     static int ioctl(CallState state, int descriptor, long request, MemorySegment argument) {

@@ -29,7 +29,7 @@ final class IovecArray {
         return count;
     }
 
-    int left() {
+    int remaining() {
         return capacity - count;
     }
 

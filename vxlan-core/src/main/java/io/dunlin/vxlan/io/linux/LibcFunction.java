@@ -28,7 +28,7 @@ import java.lang.invoke.MethodHandle;
  */
 record LibcFunction(MethodHandle plain, MethodHandle capturing) {
     private static final SymbolLookup SYMBOLS = Linker.nativeLinker().defaultLookup();
-    private static final FunctionDescriptor SHAPE =
+    private static final FunctionDescriptor SIGNATURE =
             FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
     /** The first variadic argument of open(2) and ioctl(2) is the third. */
     private static final Linker.Option VARIADIC = Linker.Option.firstVariadicArg(2);
@@ -40,8 +40,8 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
         var linker = Linker.nativeLinker();
         MemorySegment function = SYMBOLS.findOrThrow(name);
         return new LibcFunction(
-                linker.downcallHandle(function, SHAPE, VARIADIC),
-                linker.downcallHandle(function, SHAPE, VARIADIC, ERRNO));
+                linker.downcallHandle(function, SIGNATURE, VARIADIC),
+                linker.downcallHandle(function, SIGNATURE, VARIADIC, ERRNO));
     }
 
     /** Calls the function and returns its result, or the negated errno if the result is -1. */
@@ -64,7 +64,7 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
      * <p>The JDK slices the errno segment on every capturing call. If the JIT's inlining budget runs out before that
      * slice, it is allocated on the heap: 40 bytes per call, in about one JVM run in fifty.
      */
-    int callOften(CallState state, long a, long b, long c, long d, long e) {
+    int callOnHotPath(CallState state, long a, long b, long c, long d, long e) {
         int result = callUnchecked(a, b, c, d, e);
         return result == -1 ? call(state, a, b, c, d, e) : result;
     }

@@ -49,7 +49,7 @@ final class Link {
      * The maximum number of polls in {@link #awaitLocal}, one millisecond apart. The wait is normally tens of
      * microseconds, or one time slice on a busy machine.
      */
-    private static final int MAX_LOOKS = 1000;
+    private static final int MAX_POLLS = 1000;
 
     private final NetlinkSocket socket;
     private final String name;
@@ -101,7 +101,7 @@ final class Link {
      * Sets the noqueue discipline, as on a veth. A TUN device has its own queue and drops packets there, so a qdisc
      * would only add overhead.
      */
-    void queueNothing() {
+    void setNoQueue() {
         socket.request()
                 .begin(NetlinkRequest.RTM_NEWQDISC, NLM_F_CREATE)
                 .trafficControl(index, TC_H_ROOT)
@@ -122,7 +122,7 @@ final class Link {
      * Disables link-local IPv6 address generation, and thereby router solicitations. Must be called before
      * {@link #setUp}. Does nothing if IPv6 is disabled.
      */
-    void generateNoAddresses() throws LinuxException {
+    void disableAddressGeneration() throws LinuxException {
         var request = change();
         int families = request.beginNested(IFLA_AF_SPEC);
         int inet6 = request.beginNested(SocketCalls.AF_INET6);
@@ -161,7 +161,7 @@ final class Link {
      * drops packets until then. Gives up silently after one second, because a longer delay should not prevent startup.
      */
     void awaitLocal(IpAddress address) throws LinuxException {
-        for (int i = 0; i < MAX_LOOKS && !isLocal(address); i++) {
+        for (int i = 0; i < MAX_POLLS && !isLocal(address); i++) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }

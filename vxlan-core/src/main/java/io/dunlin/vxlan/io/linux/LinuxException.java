@@ -139,9 +139,9 @@ public final class LinuxException extends IOException {
             case ENOENT, ENOTDIR ->
                 path.startsWith("/proc/")
                         ? "no process has that id"
-                        : path.startsWith(NetworkNamespace.NAMED)
-                                ? "create it with 'ip netns add " + path.substring(NetworkNamespace.NAMED.length())
-                                        + "'"
+                        : path.startsWith(NetworkNamespace.NAMED_DIRECTORY)
+                                ? "create it with 'ip netns add "
+                                        + path.substring(NetworkNamespace.NAMED_DIRECTORY.length()) + "'"
                                 : "no such namespace";
             case EACCES -> "that process or file belongs to another user: run as root";
             default -> null;

@@ -43,7 +43,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     private final int family;
     private final SendingSockets sending;
     private final PortSpread.Tally tally;
-    private final boolean joining;
+    private final boolean useGro;
     private final MessageArray incoming;
     private final DatagramSender sender;
     private int receiving;
@@ -52,25 +52,25 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     private int lastLargest = 1;
 
     /** A bit set of the sending sockets for which the batch has packets. */
-    private final long[] due = new long[2 * MAX_SOURCE_PORTS / Long.SIZE];
+    private final long[] pendingSockets = new long[2 * MAX_SOURCE_PORTS / Long.SIZE];
 
     private LinuxUdpSocket(
             int receiving,
             SendingSockets sending,
             InetSocketAddress localAddress,
             int family,
-            boolean joining,
-            boolean cutting) {
+            boolean useGro,
+            boolean useGso) {
         this.receiving = receiving;
         this.sending = sending;
         this.tally = sending.spread().newTally();
         this.localAddress = localAddress;
         this.family = family;
-        this.joining = joining;
+        this.useGro = useGro;
         this.incoming = new MessageArray(family, 0, MessageArray.CAPACITY);
-        this.sender = new DatagramSender(family, localAddress.getPort(), cutting);
+        this.sender = new DatagramSender(family, localAddress.getPort(), useGso);
 
-        sending.hold();
+        sending.retain();
     }
 
     /**
@@ -140,11 +140,11 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
             }
             var sending = SendingSockets.open(address, sourcePorts * Math.min(workers, 2), workers);
             try {
-                boolean cutting = offloads && UdpDescriptors.canCut(state, sending.descriptor(0));
+                boolean useGso = offloads && UdpDescriptors.supportsGso(state, sending.descriptor(0));
                 while (!receiving.isEmpty()) {
-                    boolean joining = offloads && UdpDescriptors.joinReceived(state, receiving.getFirst());
+                    boolean useGro = offloads && UdpDescriptors.enableGro(state, receiving.getFirst());
                     sockets.add(new LinuxUdpSocket(
-                            receiving.getFirst(), sending, local, Sockaddr.family(address), joining, cutting));
+                            receiving.getFirst(), sending, local, Sockaddr.family(address), useGro, useGso));
                     receiving.removeFirst(); // the socket owns it from here on
                 }
             } finally {
@@ -185,11 +185,11 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
      */
     @Override
     public String kind() {
-        if (joining && sender.isSegmenting()) {
+        if (useGro && sender.isSegmenting()) {
             return "linux (UDP_SEGMENT, UDP_GRO)";
         }
         String segmenting = sender.isSegmenting() ? "" : " no UDP_SEGMENT";
-        String gro = joining ? "" : " no UDP_GRO";
+        String gro = useGro ? "" : " no UDP_GRO";
         String comma = segmenting.isEmpty() || gro.isEmpty() ? "" : ",";
         return "linux (sendmmsg;" + segmenting + comma + gro + ")";
     }
@@ -216,8 +216,9 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
             int message =
                     // keeps the mapping from messages to slots stable across calls
                     batch.slotsUsed() % MessageArray.CAPACITY;
-            int asked = Math.min(Math.min(batch.receivesLeft(), planned(batch)), MessageArray.CAPACITY - message);
-            if (receiveUpTo(message, asked, batch) < asked) {
+            int requested =
+                    Math.min(Math.min(batch.receivesLeft(), messagesToRequest(batch)), MessageArray.CAPACITY - message);
+            if (receiveUpTo(message, requested, batch) < requested) {
                 break;
             }
         }
@@ -225,15 +226,16 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     }
 
     /** Returns the number of messages to request: fewer if the kernel has been coalescing many datagrams into each. */
-    private int planned(PacketBatch batch) {
+    private int messagesToRequest(PacketBatch batch) {
         return Math.clamp(PacketBatch.segmentsOf(batch.bytesLeft(), lastLargest), 1, MessageArray.CAPACITY);
     }
 
-    private int receiveUpTo(int first, int asked, PacketBatch batch) throws LinuxException {
-        incoming.setReceiving(batch, batch.slotsUsed() - first, first + asked);
+    private int receiveUpTo(int first, int requested, PacketBatch batch) throws LinuxException {
+        incoming.setReceiving(batch, batch.slotsUsed() - first, first + requested);
         int count;
         do {
-            count = SocketCalls.recvmmsg(state, receiving, incoming.address(first), asked, SocketCalls.MSG_DONTWAIT);
+            count = SocketCalls.recvmmsg(
+                    state, receiving, incoming.address(first), requested, SocketCalls.MSG_DONTWAIT);
         } while (count == -Errno.EINTR);
         if (count < 0) {
             if (isTransient(-count)) {
@@ -255,7 +257,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         int size = incoming.receivedSegmentSize(message);
         tally.received(bytes);
         int first;
-        if (size > 0 && UncutFrame.is(batch.memory(), batch.nextStart(), bytes)) {
+        if (size > 0 && UnsegmentedFrame.is(batch.memory(), batch.nextStart(), bytes)) {
             first = batch.append(bytes);
             batch.setSegmentSize(first, size);
         } else {
@@ -272,7 +274,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         if (incoming.isTruncated(message)) {
             batch.drop(end - 1, DropReason.DATAGRAM_TRUNCATED);
         }
-        incoming.setReceivingAgain(message);
+        incoming.resetLengths(message);
     }
 
     /**
@@ -309,7 +311,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
                 isForOwnPorts = true;
             } else {
                 int socket = PortSpread.socketOf(batch.flow(i), used);
-                due[socket / Long.SIZE] |= 1L << socket;
+                pendingSockets[socket / Long.SIZE] |= 1L << socket;
                 small |= batch.isCut(i) ? 0 : spread.bitOf(batch.flow(i));
                 bytes += batch.length(i);
             }
@@ -317,9 +319,9 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         if (isForOwnPorts) {
             sendToOwnPorts(batch, from, to);
         }
-        for (int word = 0; word < due.length; word++) {
-            for (; due[word] != 0; due[word] &= due[word] - 1) {
-                sendFrom(word * Long.SIZE + Long.numberOfTrailingZeros(due[word]), used, batch, from, to);
+        for (int word = 0; word < pendingSockets.length; word++) {
+            for (; pendingSockets[word] != 0; pendingSockets[word] &= pendingSockets[word] - 1) {
+                sendFrom(word * Long.SIZE + Long.numberOfTrailingZeros(pendingSockets[word]), used, batch, from, to);
             }
         }
         tally.sent(small, bytes);

@@ -33,15 +33,15 @@ final class MessageArray {
     /** The size of a control message with up to 8 bytes of data. */
     private static final int CONTROL_SIZE = 24;
 
-    private static final int CONTROL_ROOM = 2 * CONTROL_SIZE;
+    private static final int CONTROL_BUFFER_SIZE = 2 * CONTROL_SIZE;
 
     /** The mask for the ECN bits in the IPv4 type of service or IPv6 traffic class. */
     private static final int ECN = 3;
 
     private static final int NAMES = CAPACITY * HEADER_SIZE;
-    private static final int CONTROLS = NAMES + CAPACITY * Sockaddr.ROOM;
+    private static final int CONTROLS = NAMES + CAPACITY * Sockaddr.MAX_SIZE;
 
-    private final Memory memory = Memory.allocate(CONTROLS + CAPACITY * CONTROL_ROOM);
+    private final Memory memory = Memory.allocate(CONTROLS + CAPACITY * CONTROL_BUFFER_SIZE);
     private final int family;
     private final int port;
 
@@ -52,7 +52,7 @@ final class MessageArray {
     private int ready;
 
     private long readyAddress;
-    private int readyRoom;
+    private int readyBufferSize;
 
     /** The iovecs that the messages refer to. */
     final IovecArray pieces;
@@ -132,15 +132,15 @@ final class MessageArray {
      */
     void setReceiving(PacketBatch batch, int slot, int messages) {
         long address = batch.memory().address() + batch.slotStart(slot);
-        if (address != readyAddress || batch.room() != readyRoom) {
+        if (address != readyAddress || batch.room() != readyBufferSize) {
             readyAddress = address;
-            readyRoom = batch.room();
+            readyBufferSize = batch.room();
             ready = 0;
         }
         while (ready < messages) {
             pieces.set(ready, batch.memory().address() + batch.slotStart(slot + ready), batch.room());
             setPieces(ready, ready, 1);
-            setReceivingAgain(ready++);
+            resetLengths(ready++);
         }
     }
 
@@ -148,10 +148,10 @@ final class MessageArray {
      * Restores the length fields of message {@code index}, which recvmmsg overwrites. Call this after reading all
      * results of the message.
      */
-    void setReceivingAgain(int index) {
+    void resetLengths(int index) {
         int header = index * HEADER_SIZE;
         memory.hostI32(header + NAME_LENGTH, Sockaddr.length(family));
-        memory.hostI64(header + CONTROL_LENGTH, CONTROL_ROOM);
+        memory.hostI64(header + CONTROL_LENGTH, CONTROL_BUFFER_SIZE);
     }
 
     long peerHigh(int index) {
@@ -203,10 +203,10 @@ final class MessageArray {
     }
 
     private static int name(int index) {
-        return NAMES + index * Sockaddr.ROOM;
+        return NAMES + index * Sockaddr.MAX_SIZE;
     }
 
     private static int control(int index) {
-        return CONTROLS + index * CONTROL_ROOM;
+        return CONTROLS + index * CONTROL_BUFFER_SIZE;
     }
 }

@@ -28,15 +28,15 @@ final class NetlinkSocket implements AutoCloseable {
     /** The size of the request buffer. Requests are a few hundred bytes. */
     private static final int REQUEST_LIMIT = 1024;
     /** The size of the response buffer. A link description is 1 to 3 KB, and the kernel limits a message to 32 KB. */
-    private static final int ANSWER_LIMIT = 32 << 10;
+    private static final int RESPONSE_LIMIT = 32 << 10;
     /** The maximum number of datagrams to search for the acknowledgement, which is normally in the first or second. */
-    private static final int ANSWERS = 8;
+    private static final int MAX_RESPONSES = 8;
 
     private final Arena arena = Arena.ofConfined();
     private final CallState state = new CallState();
     private final MemorySegment requestMemory = arena.allocate(REQUEST_LIMIT, 8);
-    private final MemorySegment answerMemory = arena.allocate(ANSWER_LIMIT, 8);
-    private final ByteBuffer answers = answerMemory.asByteBuffer().order(ByteOrder.nativeOrder());
+    private final MemorySegment responseMemory = arena.allocate(RESPONSE_LIMIT, 8);
+    private final ByteBuffer responses = responseMemory.asByteBuffer().order(ByteOrder.nativeOrder());
     private final NetlinkRequest request =
             new NetlinkRequest(requestMemory.asByteBuffer().order(ByteOrder.nativeOrder()));
     private final int socket;
@@ -63,49 +63,50 @@ final class NetlinkSocket implements AutoCloseable {
     /**
      * Sends the request and reads the kernel's acknowledgement.
      *
-     * @param what the operation, for the error message
+     * @param operation the operation, for the error message
      * @return the interface index or route type in the response, or 0 if the response has neither
      * @throws LinuxException if the kernel rejects the request
      */
-    int exchange(String what, String object) throws LinuxException {
+    int exchange(String operation, String object) throws LinuxException {
         sequence++;
         int length = request.end(sequence);
-        check(SocketCalls.send(state, socket, requestMemory.address(), length, 0), what, object);
+        check(SocketCalls.send(state, socket, requestMemory.address(), length, 0), operation, object);
         int described = 0;
-        for (int i = 0; i < ANSWERS; i++) {
-            answers.clear()
+        for (int i = 0; i < MAX_RESPONSES; i++) {
+            responses
+                    .clear()
                     .limit(check(
                             SocketCalls.recv(
-                                    state, socket, answerMemory.address(), ANSWER_LIMIT, SocketCalls.MSG_DONTWAIT),
-                            what,
+                                    state, socket, responseMemory.address(), RESPONSE_LIMIT, SocketCalls.MSG_DONTWAIT),
+                            operation,
                             object));
-            while (answers.remaining() >= NetlinkRequest.HEADER_SIZE) {
-                int start = answers.position();
-                int messageLength = answers.getInt();
-                short type = answers.getShort();
-                short flags = answers.getShort();
-                int answered = answers.getInt();
+            while (responses.remaining() >= NetlinkRequest.HEADER_SIZE) {
+                int start = responses.position();
+                int messageLength = responses.getInt();
+                short type = responses.getShort();
+                short flags = responses.getShort();
+                int responseSequence = responses.getInt();
                 int end = start + messageLength;
-                if (messageLength < NetlinkRequest.HEADER_SIZE || end > answers.limit()) {
-                    throw new LinuxException(what, object, Errno.EPROTO);
+                if (messageLength < NetlinkRequest.HEADER_SIZE || end > responses.limit()) {
+                    throw new LinuxException(operation, object, Errno.EPROTO);
                 }
-                if (answered != sequence) {
-                    answers.position(end); // a response to an abandoned request
+                if (responseSequence != sequence) {
+                    responses.position(end); // a response to an abandoned request
                 } else if (type == NLMSG_ERROR && messageLength >= NetlinkRequest.HEADER_SIZE + 4) {
-                    int error = answers.getInt(start + NetlinkRequest.HEADER_SIZE);
+                    int error = responses.getInt(start + NetlinkRequest.HEADER_SIZE);
                     if (error == 0) {
                         return described;
                     }
-                    throw new LinuxException(what, object, -error, detail(start, end, flags));
+                    throw new LinuxException(operation, object, -error, detail(start, end, flags));
                 } else if (type == NetlinkRequest.RTM_NEWLINK && messageLength >= NetlinkRequest.HEADER_SIZE + 16) {
-                    described = answers.getInt(start + NetlinkRequest.HEADER_SIZE + INDEX_IN_LINK);
+                    described = responses.getInt(start + NetlinkRequest.HEADER_SIZE + INDEX_IN_LINK);
                 } else if (type == NetlinkRequest.RTM_NEWROUTE && messageLength >= NetlinkRequest.HEADER_SIZE + 12) {
-                    described = answers.get(start + NetlinkRequest.HEADER_SIZE + TYPE_IN_ROUTE);
+                    described = responses.get(start + NetlinkRequest.HEADER_SIZE + TYPE_IN_ROUTE);
                 }
-                answers.position(Math.min(end + 3 & ~3, answers.limit()));
+                responses.position(Math.min(end + 3 & ~3, responses.limit()));
             }
         }
-        throw new LinuxException(what, object, Errno.EPROTO);
+        throw new LinuxException(operation, object, Errno.EPROTO);
     }
 
     /**
@@ -120,15 +121,16 @@ final class NetlinkSocket implements AutoCloseable {
         if (echoed + NetlinkRequest.HEADER_SIZE > end) {
             return null;
         }
-        int at = echoed + ((flags & NLM_F_CAPPED) != 0 ? NetlinkRequest.HEADER_SIZE : answers.getInt(echoed) + 3 & ~3);
+        int at =
+                echoed + ((flags & NLM_F_CAPPED) != 0 ? NetlinkRequest.HEADER_SIZE : responses.getInt(echoed) + 3 & ~3);
         while (at >= echoed && at + 4 <= end) {
-            int bytes = Short.toUnsignedInt(answers.getShort(at));
+            int bytes = Short.toUnsignedInt(responses.getShort(at));
             if (bytes < 4 || at + bytes > end) {
                 return null;
             }
-            if (answers.getShort(at + 2) == NLMSGERR_ATTR_MSG) {
+            if (responses.getShort(at + 2) == NLMSGERR_ATTR_MSG) {
                 var text = new byte[Math.max(0, bytes - 5)]; // without the terminating NUL
-                answers.get(at + 4, text);
+                responses.get(at + 4, text);
                 return new String(text, UTF_8);
             }
             at += bytes + 3 & ~3;

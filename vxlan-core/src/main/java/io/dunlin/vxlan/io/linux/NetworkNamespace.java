@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NetworkNamespace {
     /** The directory in which ip-netns(8) stores named namespaces. */
-    static final String NAMED = "/run/netns/";
+    static final String NAMED_DIRECTORY = "/run/netns/";
 
     private static final NetworkNamespace CURRENT = new NetworkNamespace(null);
 
     // proc_pid_ns(5): /proc/self refers to the namespace of the main thread
-    private static final Path OF_PROGRAM = Path.of("/proc/self/ns/net");
-    private static final Path OF_THREAD = Path.of("/proc/thread-self/ns/net");
+    private static final Path PROCESS_NAMESPACE = Path.of("/proc/self/ns/net");
+    private static final Path THREAD_NAMESPACE = Path.of("/proc/thread-self/ns/net");
 
     private final @Nullable String path;
 
@@ -53,7 +53,7 @@ public final class NetworkNamespace {
         if (name.isEmpty() || name.equals(".") || name.equals("..") || name.contains("/")) {
             throw new IllegalArgumentException("not the name of a network namespace: \"" + name + "\"");
         }
-        return new NetworkNamespace(NAMED + name);
+        return new NetworkNamespace(NAMED_DIRECTORY + name);
     }
 
     /**
@@ -74,7 +74,9 @@ public final class NetworkNamespace {
      * thread in another namespace.
      */
     public static NetworkNamespace ofProgram() throws IOException {
-        return Files.exists(OF_THREAD) && !Files.isSameFile(OF_THREAD, OF_PROGRAM) ? of(OF_PROGRAM) : CURRENT;
+        return Files.exists(THREAD_NAMESPACE) && !Files.isSameFile(THREAD_NAMESPACE, PROCESS_NAMESPACE)
+                ? of(PROCESS_NAMESPACE)
+                : CURRENT;
     }
 
     /**

@@ -35,8 +35,8 @@ public final class Ping {
         int protocol = family == AF_INET ? IPPROTO_ICMP : IPPROTO_ICMPV6;
         int socket = check(SocketCalls.socket(state, family, SOCK_DGRAM | SOCK_CLOEXEC, protocol), "socket", text);
         try (var arena = Arena.ofConfined()) {
-            check(SocketCalls.waitForSeconds(state, socket, seconds), "setsockopt", text);
-            var name = Memory.of(arena.allocate(Sockaddr.ROOM, Long.BYTES));
+            check(SocketCalls.setReceiveTimeout(state, socket, seconds), "setsockopt", text);
+            var name = Memory.of(arena.allocate(Sockaddr.MAX_SIZE, Long.BYTES));
             Sockaddr.put(name, 0, family, 0);
             Sockaddr.putAddress(name, 0, family, host.high(), host.low());
             check(SocketCalls.connect(state, socket, name.segment(), Sockaddr.length(family)), "connect", text);

@@ -12,17 +12,17 @@ import java.lang.foreign.Arena;
  */
 final class PortFilter {
     private static final int LOAD_IPV4_HEADER_LENGTH = 0xb1; // BPF_LDX | BPF_B | BPF_MSH
-    private static final int LOAD_SHORT_BEHIND = 0x48; // BPF_LD | BPF_H | BPF_IND
+    private static final int LOAD_SHORT_INDIRECT = 0x48; // BPF_LD | BPF_H | BPF_IND
     private static final int LOAD_SHORT = 0x28; // BPF_LD | BPF_H | BPF_ABS
     private static final int SKIP_UNLESS_EQUAL = 0x15; // BPF_JMP | BPF_JEQ | BPF_K
     private static final int RETURN = 0x06; // BPF_RET | BPF_K
 
     private static final int DESTINATION_PORT = 2;
-    private static final int WHOLE = 0xffff;
-    private static final int NOTHING = 0;
+    private static final int ACCEPT = 0xffff;
+    private static final int REJECT = 0;
 
     private static final int INSTRUCTION = 8;
-    private static final int MOST = 5;
+    private static final int MAX_INSTRUCTIONS = 5;
     private static final int PROGRAM = 16; // struct sock_fprog: a count, then a pointer
 
     private PortFilter() {}
@@ -33,15 +33,15 @@ final class PortFilter {
      */
     static int attach(CallState state, int socket, boolean isIpv4, int port) {
         try (var arena = Arena.ofConfined()) {
-            Memory memory = Memory.of(arena.allocate(PROGRAM + MOST * INSTRUCTION, Long.BYTES));
+            Memory memory = Memory.of(arena.allocate(PROGRAM + MAX_INSTRUCTIONS * INSTRUCTION, Long.BYTES));
             int count = 0;
             if (isIpv4) {
                 put(memory, count++, LOAD_IPV4_HEADER_LENGTH, 0, 0);
             }
-            put(memory, count++, isIpv4 ? LOAD_SHORT_BEHIND : LOAD_SHORT, 0, DESTINATION_PORT);
+            put(memory, count++, isIpv4 ? LOAD_SHORT_INDIRECT : LOAD_SHORT, 0, DESTINATION_PORT);
             put(memory, count++, SKIP_UNLESS_EQUAL, 1, port);
-            put(memory, count++, RETURN, 0, WHOLE);
-            put(memory, count++, RETURN, 0, NOTHING);
+            put(memory, count++, RETURN, 0, ACCEPT);
+            put(memory, count++, RETURN, 0, REJECT);
             memory.hostU16(0, count);
             memory.hostI64(Long.BYTES, memory.address() + PROGRAM);
             return SocketCalls.attachFilter(state, socket, memory.address(), PROGRAM);

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class PortSpread {
     /** The number of batches that a worker sends between votes. */
-    private static final int BATCHES_OF_A_VOTE = 256;
+    private static final int BATCHES_PER_VOTE = 256;
 
     /**
      * The net number of votes needed to start or stop sharing ports. Reaching it takes about 0.1 seconds at full load.
@@ -22,20 +22,20 @@ final class PortSpread {
     private static final int MAJORITY = 16;
 
     /** The number of bytes of bulk traffic that cost about as much as one system call. */
-    private static final int BYTES_OF_A_CALL = 4096;
+    private static final int BYTES_PER_CALL = 4096;
 
     /**
      * Sharing starts when it saves one call per two batches, and stops below one per eight. The hysteresis keeps flows
      * from changing ports repeatedly.
      */
-    private static final int WORTH_SHARING = 2;
+    private static final int START_SHARING_RATIO = 2;
 
-    private static final int WORTH_KEEPING = 8;
+    private static final int KEEP_SHARING_RATIO = 8;
 
     private static final int SHARED_PORTS = 4;
 
     private final int ports;
-    private final int portsOfACrowd;
+    private final int sharedPorts;
     private final AtomicInteger votes = new AtomicInteger();
     private volatile int used;
 
@@ -49,7 +49,7 @@ final class PortSpread {
         // A single worker needs only one port. Several workers need more ports than workers, because the peer assigns
         // ports to them by hash.
         int shared = workers == 1 ? 1 : Math.max(SHARED_PORTS, Integer.highestOneBit(2 * workers));
-        this.portsOfACrowd = Math.min(ports, shared);
+        this.sharedPorts = Math.min(ports, shared);
         this.used = ports;
     }
 
@@ -81,13 +81,13 @@ final class PortSpread {
     }
 
     private void vote(long savedCalls, long cost) {
-        boolean isShared = used == portsOfACrowd;
-        int vote = savedCalls * (isShared ? WORTH_KEEPING : WORTH_SHARING) >= cost ? 1 : -1;
+        boolean isShared = used == sharedPorts;
+        int vote = savedCalls * (isShared ? KEEP_SHARING_RATIO : START_SHARING_RATIO) >= cost ? 1 : -1;
         int before = votes.get();
         int after = Math.clamp((long) before + vote, 0, MAJORITY);
         // If another worker voted concurrently, this vote is simply discarded.
         if (votes.compareAndSet(before, after) && after % MAJORITY == 0) {
-            used = after == 0 ? ports : portsOfACrowd;
+            used = after == 0 ? ports : sharedPorts;
         }
     }
 
@@ -116,8 +116,8 @@ final class PortSpread {
         void sent(long small, int count) {
             savedCalls += Long.bitCount(small) - Long.bitCount(shared(small));
             bytes += count;
-            if (++batches == BATCHES_OF_A_VOTE) {
-                vote(savedCalls, batches + bytes / BYTES_OF_A_CALL);
+            if (++batches == BATCHES_PER_VOTE) {
+                vote(savedCalls, batches + bytes / BYTES_PER_CALL);
                 batches = 0;
                 savedCalls = 0;
                 bytes = 0;
@@ -127,7 +127,7 @@ final class PortSpread {
         /** Folds a bit set of all sockets onto the sockets that are used while sharing. */
         private long shared(long sockets) {
             long folded = sockets;
-            for (int half = Long.SIZE / 2; half >= portsOfACrowd; half /= 2) {
+            for (int half = Long.SIZE / 2; half >= sharedPorts; half /= 2) {
                 folded = (folded | folded >>> half) & (1L << half) - 1;
             }
             return folded;

@@ -45,11 +45,11 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
 
     /**
      * The base priority of the UDP server rules, after the default table's 32767. Each address adds an offset below
-     * {@link #PLACES}.
+     * {@link #PRIORITY_RANGE}.
      */
     private static final int LAST_PRIORITY = 32_768;
 
-    private static final int PLACES = 1 << 15;
+    private static final int PRIORITY_RANGE = 1 << 15;
 
     /** The ports below Linux's ephemeral range ({@code ip_local_port_range}), encoded as two 16-bit numbers. */
     private static final int SERVER_PORTS =
@@ -62,7 +62,7 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
     private static final int FIRST_TABLE = 1_789_000_000;
 
     /** The maximum number of stale rules to remove per address. */
-    private static final int MOST_RULES = 16;
+    private static final int MAX_STALE_RULES = 16;
 
     public ReplyRoutes {
         addresses = List.copyOf(addresses);
@@ -115,10 +115,10 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
         removeAll(netlink, address, () -> serversRule(netlink, RTM_DELRULE, 0, address));
     }
 
-    private static void removeAll(NetlinkSocket netlink, IpAddress address, Supplier<NetlinkRequest> one)
+    private static void removeAll(NetlinkSocket netlink, IpAddress address, Supplier<NetlinkRequest> request)
             throws LinuxException {
-        for (int i = 0; i < MOST_RULES; i++) {
-            var _ = one.get();
+        for (int i = 0; i < MAX_STALE_RULES; i++) {
+            var _ = request.get();
             try {
                 netlink.exchange("remove rule", "from " + address);
             } catch (LinuxException e) {
@@ -142,7 +142,7 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
         return netlink.request()
                 .begin(type, flags)
                 .rule(Sockaddr.family(address), 0)
-                .attribute(FRA_PRIORITY, LAST_PRIORITY + (int) (address.low() & PLACES - 1))
+                .attribute(FRA_PRIORITY, LAST_PRIORITY + (int) (address.low() & PRIORITY_RANGE - 1))
                 .attribute(FRA_IP_PROTO, (byte) IpProtocol.UDP)
                 .attribute(FRA_SPORT_RANGE, SERVER_PORTS);
     }

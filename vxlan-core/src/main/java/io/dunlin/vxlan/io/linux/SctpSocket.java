@@ -26,23 +26,23 @@ public final class SctpSocket implements Pollable, AutoCloseable {
     private static final int IPPROTO_SCTP = 132;
 
     /** This path exists if the kernel's SCTP stack is loaded. */
-    private static final Path KERNELS_OWN = Path.of("/proc/net/sctp");
+    private static final Path KERNEL_SCTP = Path.of("/proc/net/sctp");
 
-    private static final int MOST_BYTES = 65_535;
+    private static final int MAX_PACKET = 65_535;
 
     /**
      * Buffers for system calls. They are per thread rather than per socket, because a host may have thousands of these
      * sockets.
      */
-    private static final ThreadLocal<Desk> DESKS = ThreadLocal.withInitial(Desk::new);
+    private static final ThreadLocal<Buffers> BUFFERS = ThreadLocal.withInitial(Buffers::new);
 
     private final IpAddress address;
     private final int socket;
     private boolean isClosed;
 
-    private static final class Desk {
+    private static final class Buffers {
         private final CallState state = new CallState();
-        private final Memory memory = Memory.allocate(MOST_BYTES);
+        private final Memory memory = Memory.allocate(MAX_PACKET);
         private final ByteBuffer bytes = memory.segment().asByteBuffer();
         private final MessageArray ipv4 = messages(SocketCalls.AF_INET);
         private final MessageArray ipv6 = messages(SocketCalls.AF_INET6);
@@ -81,7 +81,7 @@ public final class SctpSocket implements Pollable, AutoCloseable {
                 check(SocketCalls.socket(state, family, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_SCTP), "raw socket", text);
         try (var arena = Arena.ofConfined()) {
             check(PortFilter.attach(state, socket, family == AF_INET, port), "setsockopt", text);
-            var name = Memory.of(arena.allocate(Sockaddr.ROOM, Long.BYTES));
+            var name = Memory.of(arena.allocate(Sockaddr.MAX_SIZE, Long.BYTES));
             Sockaddr.put(name, 0, family, 0);
             Sockaddr.putAddress(name, 0, family, address.high(), address.low());
             int bound = SocketCalls.bind(state, socket, name.segment(), Sockaddr.length(family));
@@ -104,7 +104,7 @@ public final class SctpSocket implements Pollable, AutoCloseable {
      * @throws IOException if the kernel's SCTP stack is loaded
      */
     public static void requireKernelWithout(int port) throws IOException {
-        if (Files.exists(KERNELS_OWN)) {
+        if (Files.exists(KERNEL_SCTP)) {
             throw new IOException("this host's kernel has SCTP loaded and would reset the clients of port " + port
                     + ": use another host, or run 'modprobe -r sctp'");
         }
@@ -117,29 +117,29 @@ public final class SctpSocket implements Pollable, AutoCloseable {
      * @return the sender's address, or null if no packet is available
      */
     public @Nullable IpAddress receive(ByteBuffer into) throws LinuxException {
-        Desk desk = DESKS.get();
-        MessageArray messages = desk.messages(address.isIpv4(), MOST_BYTES);
-        messages.setReceivingAgain(0);
-        int count = SocketCalls.recvmmsg(desk.state, socket, messages.address(0), 1, SocketCalls.MSG_DONTWAIT);
+        Buffers buffers = BUFFERS.get();
+        MessageArray messages = buffers.messages(address.isIpv4(), MAX_PACKET);
+        messages.resetLengths(0);
+        int count = SocketCalls.recvmmsg(buffers.state, socket, messages.address(0), 1, SocketCalls.MSG_DONTWAIT);
         if (count == -Errno.EAGAIN) {
             return null;
         }
         check(count, "recvmmsg", address.toString());
         int received = messages.received(0);
-        int header = address.isIpv4() ? Math.min(received, Ipv4Header.headerLength(desk.memory, 0)) : 0;
-        into.put(desk.bytes.clear().limit(received).position(header)).flip();
+        int header = address.isIpv4() ? Math.min(received, Ipv4Header.headerLength(buffers.memory, 0)) : 0;
+        into.put(buffers.bytes.clear().limit(received).position(header)).flip();
         return new IpAddress(messages.peerHigh(0), messages.peerLow(0));
     }
 
     /** Sends the buffer's remaining bytes, which must start with the SCTP header, from this socket's address. */
     public void send(ByteBuffer packet, IpAddress to) throws LinuxException {
-        Desk desk = DESKS.get();
-        MessageArray messages = desk.messages(address.isIpv4(), packet.remaining());
+        Buffers buffers = BUFFERS.get();
+        MessageArray messages = buffers.messages(address.isIpv4(), packet.remaining());
         messages.setPeer(0, to.high(), to.low(), 0);
         messages.setControl(0, 0, 0);
-        desk.bytes.clear().put(packet);
+        buffers.bytes.clear().put(packet);
         check(
-                SocketCalls.sendmmsg(desk.state, socket, messages.address(0), 1, SocketCalls.MSG_DONTWAIT),
+                SocketCalls.sendmmsg(buffers.state, socket, messages.address(0), 1, SocketCalls.MSG_DONTWAIT),
                 "sendmmsg",
                 to.toString());
     }

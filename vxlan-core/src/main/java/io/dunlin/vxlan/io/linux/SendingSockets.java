@@ -17,7 +17,7 @@ final class SendingSockets {
 
     private final int[] descriptors;
     private final PortSpread spread;
-    private int holders = 1;
+    private int references = 1;
 
     private SendingSockets(int[] descriptors, int workers) {
         this.descriptors = descriptors;
@@ -54,13 +54,13 @@ final class SendingSockets {
     }
 
     /** Adds a reference, which keeps the sockets open until a matching {@link #release}. */
-    synchronized void hold() {
-        holders++;
+    synchronized void retain() {
+        references++;
     }
 
     /** Releases a reference, and closes the sockets if it was the last one. */
     synchronized void release() {
-        if (--holders == 0) {
+        if (--references == 0) {
             Arrays.stream(descriptors).forEach(FileCalls::close);
             Arrays.fill(descriptors, Pollable.NO_DESCRIPTOR);
         }

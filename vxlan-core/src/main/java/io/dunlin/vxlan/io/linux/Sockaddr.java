@@ -17,7 +17,7 @@ final class Sockaddr {
     static final int IPV4_LENGTH = 16;
     static final int IPV6_LENGTH = 28;
     /** A size that fits either structure, rounded up to a multiple of 8. */
-    static final int ROOM = 32;
+    static final int MAX_SIZE = 32;
 
     private static final int FAMILY = 0;
     private static final int PORT = 2;

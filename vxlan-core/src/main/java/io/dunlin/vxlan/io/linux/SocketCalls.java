@@ -122,7 +122,7 @@ final class SocketCalls {
     }
 
     /** Sets the timeout in seconds after which {@link #recv} fails with EAGAIN. */
-    static int waitForSeconds(CallState state, int socket, int seconds) {
+    static int setReceiveTimeout(CallState state, int socket, int seconds) {
         try (var arena = Arena.ofConfined()) {
             var time = arena.allocate(JAVA_LONG, 2); // struct timeval: seconds, then microseconds
             time.set(JAVA_LONG, 0, seconds);
@@ -145,11 +145,11 @@ final class SocketCalls {
 
     /** @param messages the address of {@code count} mmsghdr structures, as stored by {@link MessageArray} */
     static int sendmmsg(CallState state, int socket, long messages, int count, int flags) {
-        return SENDMMSG.callOften(state, socket, messages, count, flags, 0);
+        return SENDMMSG.callOnHotPath(state, socket, messages, count, flags, 0);
     }
 
     /** Calls recvmmsg without a timeout, because that parameter does not work as documented (recvmmsg(2), "Bugs"). */
     static int recvmmsg(CallState state, int socket, long messages, int count, int flags) {
-        return RECVMMSG.callOften(state, socket, messages, count, flags, NO_TIMEOUT);
+        return RECVMMSG.callOnHotPath(state, socket, messages, count, flags, NO_TIMEOUT);
     }
 }

@@ -16,7 +16,7 @@ final class SourcePorts {
     private static final int STEP = 10_125;
 
     /** The number of ports to try before letting the kernel choose. */
-    private static final int MOST_TRIES = 1024;
+    private static final int MAX_ATTEMPTS = 1024;
 
     private int tried;
 
@@ -24,6 +24,6 @@ final class SourcePorts {
      * Returns the next port to try, or 0 (any port) after so many attempts that it is faster to let the kernel choose.
      */
     int next() {
-        return tried == MOST_TRIES ? 0 : FIRST + tried++ * STEP % COUNT;
+        return tried == MAX_ATTEMPTS ? 0 : FIRST + tried++ * STEP % COUNT;
     }
 }

@@ -34,7 +34,7 @@ public final class TunBuilder {
     private static final int KERNEL_HEADROOM = 321;
 
     /** The device's temporary name until it is moved. The kernel replaces %d with the first free number. */
-    private static final String CREATED_AS = "dunlin%d";
+    private static final String TEMPORARY_NAME = "dunlin%d";
 
     private record Address(IpAddress address, int prefixLength) {}
 
@@ -186,7 +186,7 @@ public final class TunBuilder {
             return configured(TunDevice.create(name, name, namespace, offloads, queues), this::configure);
         }
         namespace.call(() -> true); // reports an unusable namespace before anything is created
-        return configured(TunDevice.create(CREATED_AS, name, namespace, offloads, queues), device -> {
+        return configured(TunDevice.create(TEMPORARY_NAME, name, namespace, offloads, queues), device -> {
             try (var netlink = NetlinkSocket.open()) {
                 Link.named(netlink, device.createdAs()).moveTo(namespace, name);
             }
@@ -215,12 +215,12 @@ public final class TunBuilder {
     private void configure(TunDevice device) throws LinuxException {
         try (var netlink = NetlinkSocket.open()) {
             var link = Link.named(netlink, device.name());
-            link.generateNoAddresses();
+            link.disableAddressGeneration();
             link.setMtu(mtu);
             link.setTxQueueLength(txQueueLength);
-            link.queueNothing();
+            link.setNoQueue();
             if (device.offloads() != TunDevice.Offloads.NONE) {
-                link.setGsoLimits(PacketBatch.MAX_SEGMENTS, largestSuperPacket());
+                link.setGsoLimits(PacketBatch.MAX_SEGMENTS, maxGsoSize());
             }
             if (addresses.stream().anyMatch(address -> !address.address.isIpv4())) {
                 keepIpv6Addresses();
@@ -259,7 +259,7 @@ public final class TunBuilder {
      * Returns the size in bytes of the largest GSO packet whose encapsulated segments still fit in one UDP_SEGMENT
      * call. A slightly larger packet would need a second call.
      */
-    private int largestSuperPacket() {
+    private int maxGsoSize() {
         int segments = MAX_DATAGRAM / (mtu + encapsulation);
         return Math.clamp((long) segments * (mtu - TYPICAL_HEADERS) + KERNEL_HEADROOM, mtu, MAX_MTU);
     }

@@ -136,17 +136,17 @@ public final class TunDevice implements PacketDevice {
      * @param createAs the initial name, in which the kernel replaces {@code %d} with a number
      * @param name the final name
      * @param namespace the final namespace
-     * @param wanted the offloads to request; those that the kernel lacks are omitted
+     * @param requested the offloads to request; those that the kernel lacks are omitted
      * @param queues the number of queues, which the returned device owns
      */
-    static TunDevice create(String createAs, String name, NetworkNamespace namespace, Offloads wanted, int queues)
+    static TunDevice create(String createAs, String name, NetworkNamespace namespace, Offloads requested, int queues)
             throws LinuxException {
         int kind = IFF_TUN | IFF_NO_PI | (queues > 1 ? IFF_MULTI_QUEUE : 0);
         var all = new ArrayList<TunDevice>(queues);
         try {
-            all.add(openQueue(createAs, kind | IFF_TUN_EXCL, name, namespace, wanted));
+            all.add(openQueue(createAs, kind | IFF_TUN_EXCL, name, namespace, requested));
             while (all.size() < queues) {
-                all.add(openQueue(all.getFirst().createdAs, kind, name, namespace, wanted));
+                all.add(openQueue(all.getFirst().createdAs, kind, name, namespace, requested));
             }
         } catch (Throwable t) {
             all.forEach(TunDevice::closeDescriptor);
@@ -157,17 +157,18 @@ public final class TunDevice implements PacketDevice {
     }
 
     private static TunDevice openQueue(
-            String createAs, int kind, String name, NetworkNamespace namespace, Offloads wanted) throws LinuxException {
+            String createAs, int kind, String name, NetworkNamespace namespace, Offloads requested)
+            throws LinuxException {
         var state = new CallState();
         int flags = FileCalls.O_RDWR | FileCalls.O_NONBLOCK | FileCalls.O_CLOEXEC;
         int descriptor = LinuxException.check(FileCalls.open(state, CLONE_DEVICE, flags), "open", CLONE_DEVICE);
         try (var arena = Arena.ofConfined()) {
-            boolean headers = wanted != Offloads.NONE && hasVnetHeaders(state, descriptor);
+            boolean headers = requested != Offloads.NONE && hasVnetHeaders(state, descriptor);
             var request = arena.allocate(IFREQ_SIZE, 8);
             request.setString(0, createAs);
             request.set(JAVA_SHORT, IFREQ_FLAGS, (short) (kind | (headers ? IFF_VNET_HDR : 0)));
             LinuxException.check(FileCalls.ioctl(state, descriptor, TUNSETIFF, request), "TUNSETIFF", createAs);
-            Offloads got = headers ? turnOn(state, descriptor, wanted) : Offloads.NONE;
+            Offloads got = headers ? enableOffloads(state, descriptor, requested) : Offloads.NONE;
             boolean takesBig = got != Offloads.NONE && KernelRelease.here().isAtLeast(6, 3);
             return new TunDevice(descriptor, request.getString(0), name, namespace, headers, got, takesBig);
         } catch (Throwable t) {
@@ -197,7 +198,7 @@ public final class TunDevice implements PacketDevice {
         LinuxException.check(
                 SocketCalls.socketpair(new CallState(), SocketCalls.AF_UNIX, type, sockets), "socketpair", "cable");
         for (int socket : sockets) {
-            UdpDescriptors.enlarge(new CallState(), socket, SocketCalls.SO_SNDBUFFORCE, SocketCalls.SO_SNDBUF);
+            UdpDescriptors.enlargeBuffer(new CallState(), socket, SocketCalls.SO_SNDBUFFORCE, SocketCalls.SO_SNDBUF);
         }
         NetworkNamespace here = NetworkNamespace.current();
         return List.of(
@@ -213,8 +214,8 @@ public final class TunDevice implements PacketDevice {
         }
     }
 
-    private static Offloads turnOn(CallState state, int descriptor, Offloads wanted) {
-        if (wanted == Offloads.TCP_AND_UDP && setOffload(state, descriptor, TSO | TUN_F_USO4_USO6)) {
+    private static Offloads enableOffloads(CallState state, int descriptor, Offloads requested) {
+        if (requested == Offloads.TCP_AND_UDP && setOffload(state, descriptor, TSO | TUN_F_USO4_USO6)) {
             return Offloads.TCP_AND_UDP;
         }
         return setOffload(state, descriptor, TSO) ? Offloads.TCP : Offloads.NONE;

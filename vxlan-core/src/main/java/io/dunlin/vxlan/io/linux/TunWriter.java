@@ -17,19 +17,19 @@ final class TunWriter {
      * The number of BIG TCP attempts to skip after the kernel rejects one, because each attempt makes it search for
      * high-order pages.
      */
-    private static final int PAUSE = 64;
+    private static final int BIG_TCP_BACKOFF = 64;
 
     private final CallState state = new CallState();
     private final boolean headers;
     private final boolean takesBig;
     private final BigTcp big = new BigTcp();
-    private final IovecArray pieces = new IovecArray(BigTcp.MOST_PIECES);
+    private final IovecArray pieces = new IovecArray(BigTcp.MAX_IOVECS);
 
     /** An all-zero virtio-net header, for segments that have no headroom for their own. */
     private final Memory plainHeader = Memory.allocate(VirtioNetHeader.LENGTH);
 
     private int descriptor;
-    private int pause;
+    private int backoff;
 
     /**
      * @param headers whether each packet is preceded by a {@link VirtioNetHeader}
@@ -65,12 +65,12 @@ final class TunWriter {
         if (!takesBig || !big.gather(batch, i, to, pieces)) {
             return false;
         }
-        if (pause > 0) {
-            pause--;
+        if (backoff > 0) {
+            backoff--;
             return false;
         }
         if (writePieces() < 0) {
-            pause = PAUSE;
+            backoff = BIG_TCP_BACKOFF;
             return false;
         }
         big.sent();

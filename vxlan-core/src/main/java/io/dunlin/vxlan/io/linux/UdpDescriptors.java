@@ -30,14 +30,14 @@ final class UdpDescriptors {
     /**
      * Opens a socket that receives on the data-path port.
      *
-     * @param joining whether to bind to a port that another socket {@linkplain #share shares}; if false, a port in use
+     * @param reusePort whether to bind to a port that another socket {@linkplain #share shares}; if false, a port in use
      *     is an error
      */
-    static int openReceiving(CallState state, IpAddress address, int port, boolean joining) throws LinuxException {
-        int socket = open(state, address, port, joining);
+    static int openReceiving(CallState state, IpAddress address, int port, boolean reusePort) throws LinuxException {
+        int socket = open(state, address, port, reusePort);
         try {
-            enlarge(state, socket, SO_RCVBUFFORCE, SO_RCVBUF);
-            enlarge(state, socket, SO_SNDBUFFORCE, SO_SNDBUF);
+            enlargeBuffer(state, socket, SO_RCVBUFFORCE, SO_RCVBUF);
+            enlargeBuffer(state, socket, SO_SNDBUFFORCE, SO_SNDBUF);
             if (address.isIpv4()) {
                 setsockopt(state, socket, IPPROTO_IP, IP_RECVTOS, 1);
             } else {
@@ -59,12 +59,12 @@ final class UdpDescriptors {
      *
      * <p>Without IP_RECVERR, the kernel reports success for a datagram that a full interface queue dropped
      * ({@code udp_send_skb} in net/ipv4/udp.c). With it, an ICMP error for an earlier datagram also makes the next call
-     * fail once; {@link LibcFunction#callOften} then retries.
+     * fail once; {@link LibcFunction#callOnHotPath} then retries.
      */
     static int openSending(CallState state, IpAddress address, SourcePorts ports) throws LinuxException {
         int socket = openAtAny(state, address, ports);
         try {
-            enlarge(state, socket, SO_SNDBUFFORCE, SO_SNDBUF);
+            enlargeBuffer(state, socket, SO_SNDBUFFORCE, SO_SNDBUF);
             if (address.isIpv4()) {
                 setsockopt(state, socket, IPPROTO_IP, IP_RECVERR, 1);
             } else {
@@ -79,7 +79,7 @@ final class UdpDescriptors {
     }
 
     /** Enables coalescing of received datagrams (UDP_GRO), and returns false if the kernel does not support it. */
-    static boolean joinReceived(CallState state, int socket) {
+    static boolean enableGro(CallState state, int socket) {
         return setsockopt(state, socket, IPPROTO_UDP, UDP_GRO, 1) == 0;
     }
 
@@ -87,14 +87,14 @@ final class UdpDescriptors {
      * Returns whether the kernel supports UDP_SEGMENT. No segment size is set here, because each message specifies its
      * own.
      */
-    static boolean canCut(CallState state, int socket) {
+    static boolean supportsGso(CallState state, int socket) {
         return setsockopt(state, socket, IPPROTO_UDP, UDP_SEGMENT, 0) == 0;
     }
 
     /** Returns the address and port to which the socket is bound. */
     static InetSocketAddress localAddress(CallState state, int socket, IpAddress address) throws LinuxException {
         try (var arena = Arena.ofConfined()) {
-            var name = Memory.of(arena.allocate(Sockaddr.ROOM, 8));
+            var name = Memory.of(arena.allocate(Sockaddr.MAX_SIZE, 8));
             check(getsockname(state, socket, name.segment()), "getsockname", address.toString());
             return new InetSocketAddress(address.toInetAddress(), Sockaddr.port(name, 0));
         }
@@ -108,7 +108,7 @@ final class UdpDescriptors {
         int socket = open(state, from, 0, false);
         try (var arena = Arena.ofConfined()) {
             int family = Sockaddr.family(to);
-            var name = Memory.of(arena.allocate(Sockaddr.ROOM, 8));
+            var name = Memory.of(arena.allocate(Sockaddr.MAX_SIZE, 8));
             Sockaddr.put(name, 0, family, DISCARD_PORT);
             Sockaddr.putAddress(name, 0, family, to.high(), to.low());
             check(connect(state, socket, name.segment(), Sockaddr.length(family)), "connect", to.toString());
@@ -143,7 +143,7 @@ final class UdpDescriptors {
         }
     }
 
-    private static int open(CallState state, IpAddress address, int port, boolean joining) throws LinuxException {
+    private static int open(CallState state, IpAddress address, int port, boolean reusePort) throws LinuxException {
         var text = Sockaddr.text(new InetSocketAddress(address.toInetAddress(), port));
         int family = Sockaddr.family(address);
         int socket = check(socket(state, family, SOCK_DGRAM | SOCK_CLOEXEC, IPPROTO_UDP), "socket", text);
@@ -158,10 +158,10 @@ final class UdpDescriptors {
                 set(state, socket, IPPROTO_IPV6, IPV6_MTU_DISCOVER, IPV6_PMTUDISC_DO, text);
                 set(state, socket, IPPROTO_IPV6, IPV6_UNICAST_HOPS, OUTER_TTL, text);
             }
-            if (joining) {
+            if (reusePort) {
                 share(state, socket, text);
             }
-            var name = Memory.of(arena.allocate(Sockaddr.ROOM, 8));
+            var name = Memory.of(arena.allocate(Sockaddr.MAX_SIZE, 8));
             Sockaddr.put(name, 0, family, port);
             Sockaddr.putAddress(name, 0, family, address.high(), address.low());
             check(bind(state, socket, name.segment(), Sockaddr.length(family)), "bind", text);
@@ -181,7 +181,7 @@ final class UdpDescriptors {
      * Enlarges a socket buffer on a best-effort basis. A smaller buffer only causes earlier packet loss, which is
      * counted.
      */
-    static void enlarge(CallState state, int socket, int force, int plain) {
+    static void enlargeBuffer(CallState state, int socket, int force, int plain) {
         if (setsockopt(state, socket, SOL_SOCKET, force, BUFFER) < 0) {
             setsockopt(state, socket, SOL_SOCKET, plain, BUFFER);
         }

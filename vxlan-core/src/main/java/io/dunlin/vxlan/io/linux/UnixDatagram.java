@@ -19,7 +19,7 @@ public final class UnixDatagram {
      */
     private static final int PATH = 2;
 
-    private static final int LONGEST_PATH = 108;
+    private static final int MAX_PATH = 108;
 
     private UnixDatagram() {}
 
@@ -55,10 +55,10 @@ public final class UnixDatagram {
 
     private static void send(String address, byte[] message, int flags) throws LinuxException {
         byte[] path = address.getBytes(UTF_8);
-        if (path.length == 0 || path.length >= LONGEST_PATH || path[0] != '/' && path[0] != '@') {
+        if (path.length == 0 || path.length >= MAX_PATH || path[0] != '/' && path[0] != '@') {
             throw new IllegalArgumentException("\"" + address
                     + "\" is not a Unix domain socket address: expected an absolute path or @NAME of up to "
-                    + (LONGEST_PATH - 1) + " bytes");
+                    + (MAX_PATH - 1) + " bytes");
         }
         if (path[0] == '@') {
             path[0] = 0;
@@ -67,7 +67,7 @@ public final class UnixDatagram {
         int type = SocketCalls.SOCK_DGRAM | SocketCalls.SOCK_CLOEXEC;
         int socket = check(SocketCalls.socket(state, SocketCalls.AF_UNIX, type, 0), "socket", address);
         try (var arena = Arena.ofConfined()) {
-            MemorySegment name = arena.allocate(PATH + LONGEST_PATH, Short.BYTES);
+            MemorySegment name = arena.allocate(PATH + MAX_PATH, Short.BYTES);
             name.set(JAVA_SHORT, 0, (short) SocketCalls.AF_UNIX);
             MemorySegment.copy(path, 0, name, JAVA_BYTE, PATH, path.length);
             // An abstract name is delimited by the address length, so a terminating NUL would become part of it.

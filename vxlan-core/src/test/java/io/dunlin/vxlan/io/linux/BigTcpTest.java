@@ -22,7 +22,7 @@ class BigTcpTest {
 
     private final PacketBatch batch = new PacketBatch(1024, 2048, 2048);
     private final GroCoalescer coalescer = new GroCoalescer(batch.capacity());
-    private final IovecArray pieces = new IovecArray(BigTcp.MOST_PIECES);
+    private final IovecArray pieces = new IovecArray(BigTcp.MAX_IOVECS);
     private final BigTcp big = new BigTcp();
 
     /** Appends and coalesces TCP segments, and returns the index of the resulting GRO packet. */
@@ -60,7 +60,7 @@ class BigTcpTest {
     }
 
     @Test
-    void joinsOneFlowPastAnother() {
+    void mergesOneFlowPastAnother() {
         arrive(1, -WHOLE, 0, WHOLE, PUSH);
         int other = arrive(2, 0, 0, WHOLE, PUSH);
         int second = arrive(1, 0, 0, WHOLE + 7, PUSH);
@@ -87,7 +87,7 @@ class BigTcpTest {
     }
 
     @Test
-    void overtakesNothingOfItsOwnFlow() {
+    void neverReordersAFlow() {
         arrive(1, 0, 0, WHOLE, 0);
         arrive(1, 0, 0, 1, 0);
         arrive(1, WHOLE, 0, WHOLE, 0);
@@ -95,14 +95,14 @@ class BigTcpTest {
     }
 
     @Test
-    void leavesWhatWasDropped() {
+    void doesNotMergeDroppedPackets() {
         arrive(1, 0, 0, WHOLE, 0);
         batch.drop(arrive(1, WHOLE, 0, WHOLE, 0), DropReason.SPOOFED_SOURCE);
         assertThat(gathered()).isZero();
     }
 
     @Test
-    void endsWhereTheKernelTakesNoMore() {
+    void stopsAtTheKernelSizeLimit() {
         for (int i = 0; i < 20; i++) {
             arrive(1, i * WHOLE, 0, WHOLE, 0);
         }

@@ -48,7 +48,7 @@ class CableTest {
     }
 
     @Test
-    void carriesPacketsBothWaysAsTheyAre() throws IOException {
+    void carriesPacketsUnchangedInBothDirections() throws IOException {
         byte[] small = add(40);
         byte[] large = add(1450);
         for (int from = 0; from < 2; from++) {
@@ -67,7 +67,7 @@ class CableTest {
     }
 
     @Test
-    void carriesASuperPacketWithWhatIsSaidOfIt() throws IOException {
+    void carriesAGsoPacketWithItsOffloadMetadata() throws IOException {
         byte[] packet = add(60_000);
         int start = sent.start(0);
         packet[32] = 0x50; // TCP's data offset: 20 bytes

@@ -22,7 +22,7 @@ class DatagramSenderTest {
     private final DatagramSender sender =
             new DatagramSender(SocketCalls.AF_INET, 4789, true, new KernelRelease("6.1"), this::kernel);
     /** For each accepted message, the last byte of its address and its number of datagrams. */
-    private final List<String> taken = new ArrayList<>();
+    private final List<String> accepted = new ArrayList<>();
 
     private int refused;
 
@@ -43,13 +43,13 @@ class DatagramSenderTest {
                 refused += i == 0 ? 1 : 0; // the kernel reports an errno only for the first message
                 return i == 0 ? -Errno.EIO : i;
             }
-            taken.add(peer + ": " + pieces);
+            accepted.add(peer + ": " + pieces);
         }
         return count;
     }
 
     private void send(IpAddress... peers) {
-        taken.clear();
+        accepted.clear();
         batch.clear();
         sender.begin(7);
         for (IpAddress peer : peers) {
@@ -66,17 +66,17 @@ class DatagramSenderTest {
     }
 
     @Test
-    void onePeersRefusalOfCutMessagesConcernsNoOther() {
+    void aGsoErrorForOnePeerDoesNotAffectOthers() {
         send(PEER, PLAIN, PEER);
-        assertThat(taken).containsExactly("1: 3", "2: 1", "2: 1", "2: 1", "1: 3");
+        assertThat(accepted).containsExactly("1: 3", "2: 1", "2: 1", "2: 1", "1: 3");
         int refusedOnce = refused;
         send(PEER, PLAIN, PEER);
-        assertThat(taken).containsExactly("1: 3", "2: 1", "2: 1", "2: 1", "1: 3");
+        assertThat(accepted).containsExactly("1: 3", "2: 1", "2: 1", "2: 1", "1: 3");
         assertThat(refused).isEqualTo(refusedOnce);
     }
 
     @Test
-    void thePeerIsTriedAgain() {
+    void gsoIsRetriedLater() {
         send(PLAIN);
         int refusedOnce = refused;
         for (int i = 0; i < 50_000; i++) {

@@ -41,7 +41,7 @@ class EpollPollerTest {
     }
 
     @Test
-    void findsNothingWhenThereIsNothing() throws IOException {
+    void reportsNothingWhenIdle() throws IOException {
         assertThat(poller.poll(0)).isZero();
         long before = System.nanoTime();
         assertThat(poller.poll(TimeUnit.MILLISECONDS.toNanos(3) + 1)).isZero();
@@ -69,7 +69,7 @@ class EpollPollerTest {
     }
 
     @Test
-    void hearsNothingOfRemovedSources() throws IOException {
+    void ignoresRemovedSources() throws IOException {
         try (var socket = LinuxUdpSocket.open(LOCAL, 0);
                 var batch = new PacketBatch(4, 2048)) {
             var memory = new Memory();
@@ -174,7 +174,7 @@ class EpollPollerTest {
     }
 
     @Test
-    void servesAllOfMoreSourcesThanItTakesAtOnce() throws IOException {
+    void servesMoreSourcesThanOnePollReturns() throws IOException {
         var sockets = new ArrayList<LinuxUdpSocket>();
         try (var batch = new PacketBatch(1, 2048)) {
             var served = new HashSet<Integer>();
@@ -217,7 +217,7 @@ class EpollPollerTest {
     }
 
     @Test
-    void closesItsDescriptorsAndTakesRaisesAfterwards() throws IOException {
+    void closesItsDescriptorsAndIgnoresLaterRaises() throws IOException {
         long before = Packets.openDescriptors();
         var other = EpollPoller.open();
         assertThat(Packets.openDescriptors()).isEqualTo(before + 2);
@@ -230,11 +230,11 @@ class EpollPollerTest {
 
     /** An in-memory source with a counter of pending items. */
     private static final class Memory implements Pollable {
-        private final AtomicInteger things = new AtomicInteger();
+        private final AtomicInteger pending = new AtomicInteger();
         private volatile @Nullable Signal signal;
 
         void publish(int count) {
-            things.addAndGet(count);
+            pending.addAndGet(count);
             var to = signal;
             if (to != null) {
                 to.raise();
@@ -242,7 +242,7 @@ class EpollPollerTest {
         }
 
         int take() {
-            return things.getAndSet(0);
+            return pending.getAndSet(0);
         }
 
         @Override
@@ -252,7 +252,7 @@ class EpollPollerTest {
 
         @Override
         public boolean isReady() {
-            return things.get() > 0;
+            return pending.get() > 0;
         }
 
         @Override

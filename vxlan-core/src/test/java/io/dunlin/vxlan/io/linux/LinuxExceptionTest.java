@@ -14,7 +14,7 @@ class LinuxExceptionTest {
     }
 
     @Test
-    void saysHowToMakeTheTunDevice() {
+    void explainsHowToCreateTheTunDevice() {
         assertThat(new LinuxException("open", "/dev/net/tun", Errno.ENOENT))
                 .hasMessage(
                         "open /dev/net/tun: ENOENT (no such file or directory): load the driver with 'modprobe tun', or "
@@ -36,7 +36,7 @@ class LinuxExceptionTest {
     }
 
     @Test
-    void namesAnErrorItDoesNotKnowByItsNumber() {
+    void reportsAnUnknownErrnoByNumber() {
         var exception = new LinuxException("read", "TUN eth0", 140);
         assertThat(exception).hasMessage("read TUN eth0: errno 140");
         assertThat(exception.errno()).isEqualTo(140);

@@ -20,10 +20,10 @@ abstract class OffloadSockets {
     static final IpAddress IPV6 = IpAddress.parse("::1");
 
     /** The maximum UDP payload over IPv4, in bytes. */
-    static final int LARGEST = 65_507;
+    static final int MAX_PAYLOAD = 65_507;
 
     LinuxUdpSocket sender;
-    LinuxUdpSocket joining;
+    LinuxUdpSocket groSocket;
     LinuxUdpSocket plain;
     PacketBatch sent;
     PacketBatch received;
@@ -36,7 +36,7 @@ abstract class OffloadSockets {
     void open() throws IOException {
         sender = LinuxUdpSocket.open(ONE, 0);
         int port = sender.localAddress().getPort();
-        joining = LinuxUdpSocket.open(TWO, port);
+        groSocket = LinuxUdpSocket.open(TWO, port);
         plain = LinuxUdpSocket.open(THREE, port, 1, false);
         sent = new PacketBatch(256, 65_535, 8192);
         received = new PacketBatch(64, 65_535, 8192);
@@ -45,7 +45,7 @@ abstract class OffloadSockets {
     @AfterEach
     void close() {
         sender.close();
-        joining.close();
+        groSocket.close();
         plain.close();
         sent.close();
         received.close();
@@ -62,7 +62,7 @@ abstract class OffloadSockets {
     /**
      * Appends a segmented packet with 40 bytes of headers, and expects one datagram of head and payload per segment.
      */
-    int appendCut(IpAddress peer, int flow, int headBytes, int size, int payload) {
+    int appendSegmented(IpAddress peer, int flow, int headBytes, int size, int payload) {
         byte[] packet = content(flow, 40 + payload);
         int index = Packets.append(sent, peer, packet);
         sent.setFlow(index, flow);
@@ -83,7 +83,7 @@ abstract class OffloadSockets {
     /**
      * Appends a GSO packet stored as contiguous datagrams of {@code full} bytes each and {@code total} bytes overall.
      */
-    int appendSideBySide(IpAddress peer, int flow, int full, int total) {
+    int appendContiguous(IpAddress peer, int flow, int full, int total) {
         int before = 24;
         int head = 60;
         int after = 16;

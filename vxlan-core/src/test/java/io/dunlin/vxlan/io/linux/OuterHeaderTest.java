@@ -85,7 +85,7 @@ class OuterHeaderTest {
     }
 
     @Test
-    void marksOfCongestionLeaveAndArriveInTheOuterHeader() throws IOException {
+    void sendsAndReceivesEcnMarksInTheOuterHeader() throws IOException {
         for (boolean ipv4 : new boolean[] {true, false}) {
             IpAddress own = ipv4 ? ADDRESS : ADDRESS_6;
             IpAddress peer = ipv4 ? PEER : PEER_6;
@@ -123,7 +123,7 @@ class OuterHeaderTest {
      * up its IPv6 address.
      */
     @RepeatedTest(10)
-    void takesIpv6DatagramWithoutUdpChecksum() throws IOException {
+    void acceptsIpv6DatagramWithoutUdpChecksum() throws IOException {
         try (var socket = namespace.namespace().call(() -> LinuxUdpSocket.open(ADDRESS_6, 4789))) {
             var packet = ByteBuffer.allocate(52);
             packet.putInt(0x6000_0000).putShort((short) 12).put((byte) 17).put((byte) 64);

@@ -53,7 +53,7 @@ class PortSpreadTest {
     }
 
     @Test
-    void smallPacketsOfManyFlowsShareAFewUntilThatIsOver() {
+    void manySmallFlowsSharePortsUntilTheLoadChanges() {
         send(tally, 40, 1000);
         assertThat(portsOf64Flows()).as("a burst").isGreaterThan(35);
         send(tally, 40, LONG);
@@ -66,7 +66,7 @@ class PortSpreadTest {
 
     /** This is the pattern of requests on many connections: bursts with single packets in between. */
     @Test
-    void aFewFullBatchesAmongManyWithOnePacketAreACrowd() {
+    void burstsOfSmallPacketsTriggerSharing() {
         for (int i = 0; i < LONG / 10; i++) {
             send(tally, 12, 1);
             send(tally, 1, 9);
@@ -86,7 +86,7 @@ class PortSpreadTest {
     }
 
     @Test
-    void acknowledgementsOfManyStreamsAreNoCrowd() {
+    void acksOfManyBulkStreamsDoNotTriggerSharing() {
         for (int i = 0; i < LONG; i++) {
             tally.received(400 << 10);
             send(tally, 16, 1);
@@ -95,7 +95,7 @@ class PortSpreadTest {
     }
 
     @Test
-    void smallPacketsBesideBulkAreNoCrowd() {
+    void smallPacketsMixedWithBulkDoNotTriggerSharing() {
         for (int i = 0; i < LONG; i++) {
             tally.sent(bits(16), 400 << 10);
         }
@@ -113,14 +113,14 @@ class PortSpreadTest {
     }
 
     @Test
-    void oneSocketIsAllThereIs() {
+    void worksWithASingleSocket() {
         var single = new PortSpread(1, 1);
         send(single.newTally(), 40, LONG);
         assertThat(PortSpread.socketOf(12_345, single.used())).isZero();
     }
 
     @Test
-    void theCrowdOfASingleWorkerSharesOnePortAndItsBulkNone() {
+    void aSingleWorkerSharesOnePortForSmallFlowsButNotForBulk() {
         var single = new PortSpread(64, 1);
         PortSpread.Tally own = single.newTally();
         send(own, 4, LONG);
@@ -132,7 +132,7 @@ class PortSpreadTest {
     }
 
     @Test
-    void aCrowdKeepsTwoPortsForEachWorker() {
+    void sharingKeepsTwoPortsPerWorker() {
         var shared = new PortSpread(128, 4);
         send(shared.newTally(), 40, LONG);
         assertThat(shared.used()).isEqualTo(8);

@@ -14,7 +14,7 @@ class ReplyRoutesTest {
     private static final IpAddress ADDRESS_6 = IpAddress.parse("fd66::2");
 
     @Test
-    void onlyAnswersOfTheInterfaceAreLedOverIt() throws Exception {
+    void routesOnlyRepliesThroughTheInterface() throws Exception {
         try (var namespace = TestNamespace.create()) {
             assumeTrue(Files.exists(Path.of("/dev/net/tun")), "needs /dev/net/tun");
             var routes = new ReplyRoutes(namespace.namespace(), "eth0", List.of(ADDRESS, ADDRESS_6));

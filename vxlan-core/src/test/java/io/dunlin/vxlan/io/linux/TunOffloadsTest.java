@@ -61,7 +61,7 @@ class TunOffloadsTest {
     private final PacketBatch parts = new PacketBatch(130, 65_535, 2048);
 
     // Statistics of the packets from the near side
-    private int superPackets;
+    private int gsoPackets;
     private int partialChecksums;
     private int largest;
     private int segmentSize;
@@ -116,7 +116,7 @@ class TunOffloadsTest {
         "fd66::3, JOINED, 1378",
         "fd66::3, CUT, 1378"
     })
-    void tcpComesInSuperPacketsAndIsDelivered(String address, Cable cable, int expectedSize) throws Exception {
+    void tcpArrivesAsGsoPacketsAndIsDelivered(String address, Cable cable, int expectedSize) throws Exception {
         try (var near = near(TunDevice.Offloads.TCP_AND_UDP);
                 var far = far(TunDevice.Offloads.TCP_AND_UDP)) {
             assumeTrue(near.offloads() != TunDevice.Offloads.NONE, "the kernel grants no offloads");
@@ -126,10 +126,10 @@ class TunOffloadsTest {
 
             transfer(address, near, far, cable);
 
-            assertThat(superPackets).isPositive();
+            assertThat(gsoPackets).isPositive();
             assertThat(partialChecksums)
                     .as("also of ordinary packets: the handshake, the acknowledgements")
-                    .isGreaterThan(superPackets);
+                    .isGreaterThan(gsoPackets);
             assertThat(segmentSize).as("MTU less the headers, with timestamps").isEqualTo(expectedSize);
             assertThat(largest).isGreaterThan(10 * MTU).isLessThanOrEqualTo(44 * 1398 + 52);
         }
@@ -138,18 +138,19 @@ class TunOffloadsTest {
     /** GSO packets are segmented for a device without offloads, and such a device emits only ordinary packets. */
     @ParameterizedTest
     @CsvSource({"NONE, TCP_AND_UDP", "TCP_AND_UDP, NONE", "NONE, NONE", "TCP, TCP"})
-    void devicesOfAnyKindTalk(TunDevice.Offloads nearOffloads, TunDevice.Offloads farOffloads) throws Exception {
+    void devicesWithDifferentOffloadsInteroperate(TunDevice.Offloads nearOffloads, TunDevice.Offloads farOffloads)
+            throws Exception {
         try (var near = near(nearOffloads);
                 var far = far(farOffloads)) {
             assertThat(near.offloads()).isEqualTo(nearOffloads);
             assertThat(far.offloads()).isEqualTo(farOffloads);
             transfer("10.66.0.3", near, far, farOffloads == TunDevice.Offloads.NONE ? Cable.CUT : Cable.WHOLE);
             if (nearOffloads == TunDevice.Offloads.NONE) {
-                assertThat(superPackets).isZero();
+                assertThat(gsoPackets).isZero();
                 assertThat(partialChecksums).isZero();
                 assertThat(largest).isEqualTo(MTU);
             } else {
-                assertThat(superPackets).isPositive();
+                assertThat(gsoPackets).isPositive();
             }
         }
     }
@@ -194,12 +195,12 @@ class TunOffloadsTest {
         "10.66.0.2, 10.66.0.3, WHOLE", "10.66.0.2, 10.66.0.3, JOINED", "10.66.0.2, 10.66.0.3, CUT",
         "fd66::2, fd66::3, WHOLE", "fd66::2, fd66::3, JOINED", "fd66::2, fd66::3, CUT"
     })
-    void whatAProgramSendsWithUdpSegmentComesAsOneSuperPacket(String from, String to, Cable cable) throws Exception {
+    void aUdpSegmentSendArrivesAsOneGsoPacket(String from, String to, Cable cable) throws Exception {
         try (var near = near(TunDevice.Offloads.TCP_AND_UDP);
                 var far = far(TunDevice.Offloads.TCP_AND_UDP)) {
             assumeTrue(near.takesSuperPackets(IpProtocol.UDP), "the kernel grants no UDP segmentation");
             datagrams(from, to, near, far, cable);
-            assertThat(superPackets).isOne();
+            assertThat(gsoPackets).isOne();
             assertThat(segmentSize).isEqualTo(1000);
             assertThat(lastProtocol).isEqualTo(IpProtocol.UDP);
         }
@@ -209,12 +210,12 @@ class TunOffloadsTest {
     @EnumSource(
             value = TunDevice.Offloads.class,
             names = {"NONE", "TCP"})
-    void withoutUdpSegmentationTheKernelCutsDatagramsItself(TunDevice.Offloads offloads) throws Exception {
+    void withoutUsoTheKernelSegmentsDatagramsItself(TunDevice.Offloads offloads) throws Exception {
         try (var near = near(offloads);
                 var far = far(offloads)) {
             assertThat(near.takesSuperPackets(IpProtocol.UDP)).isFalse();
             datagrams("10.66.0.2", "10.66.0.3", near, far, Cable.WHOLE);
-            assertThat(superPackets).isZero();
+            assertThat(gsoPackets).isZero();
             assertThat(largest).isEqualTo(1028);
         }
     }
@@ -255,7 +256,7 @@ class TunOffloadsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1280, 1450, 8950, 65_535})
-    void theKernelIsToldHowLargeASuperPacketMayBe(int mtu) throws Exception {
+    void setsTheGsoLimitsOfTheDevice(int mtu) throws Exception {
         try (var device = TunDevice.named("eth0")
                 .namespace(nearNamespace.namespace())
                 .mtu(mtu)
@@ -270,7 +271,7 @@ class TunOffloadsTest {
 
     /** With the overhead of an encrypted network, one more segment would not fit in a call. */
     @Test
-    void aLargerEncapsulationMakesForSmallerSuperPackets() throws Exception {
+    void aLargerEncapsulationLowersTheGsoSizeLimit() throws Exception {
         try (var device = TunDevice.named("eth0")
                 .namespace(nearNamespace.namespace())
                 .mtu(1408)
@@ -283,14 +284,14 @@ class TunOffloadsTest {
     }
 
     @Test
-    void aSuperPacketForADeviceThatIsGoneIsDroppedWithAllItsParts() throws Exception {
+    void aGroPacketForADeletedDeviceIsDroppedWithAllItsParts() throws Exception {
         try (var near = near(TunDevice.Offloads.TCP_AND_UDP)) {
             nearNamespace.ip("link", "del", "near");
-            int whole = superPacket();
-            int joined = superPacket();
+            int whole = gsoPacket();
+            int joined = gsoPacket();
             int part = Packets.append(batch, IpAddress.parse("10.66.0.2"), new byte[1000]);
             batch.join(joined, joined, part);
-            int cut = superPacket();
+            int cut = gsoPacket();
             Segmenter.cut(batch, cut, 0);
             near.send(batch, 0, batch.count());
             for (int i : new int[] {whole, joined, part, cut}) {
@@ -300,9 +301,9 @@ class TunOffloadsTest {
     }
 
     @Test
-    void whatTheKernelCannotMeanByASuperPacketIsRefused() throws Exception {
+    void theKernelRejectsAnInvalidGsoPacket() throws Exception {
         try (var near = near(TunDevice.Offloads.TCP_AND_UDP)) {
-            int noSuperPacket = superPacket();
+            int noSuperPacket = gsoPacket();
             batch.setOrdinary(noSuperPacket);
             batch.setChecksumPartial(
                     noSuperPacket, batch.start(noSuperPacket) + 60_000, batch.start(noSuperPacket) + 60_016);
@@ -312,7 +313,7 @@ class TunOffloadsTest {
     }
 
     /** Appends an IPv4 GSO packet with 3,000 bytes of TCP payload and a segment size of 1,000. */
-    private int superPacket() {
+    private int gsoPacket() {
         var packet = ByteBuffer.allocate(3040);
         packet.put((byte) 0x45).put((byte) 0).putShort((short) 3040).putInt(0);
         packet.put((byte) 64).put((byte) 6).putShort((short) 0);
@@ -355,7 +356,7 @@ class TunOffloadsTest {
             Segmenter.check(batch, i);
             assertThat(batch.dropReason(i)).isNull();
             if (watched) {
-                look(i);
+                inspect(i);
             }
             if (!to.takesPartialChecksums() && !batch.isSuperPacket(i)) {
                 Segmenter.completeChecksum(batch, i);
@@ -373,11 +374,11 @@ class TunOffloadsTest {
         return received;
     }
 
-    private void look(int i) {
+    private void inspect(int i) {
         largest = Math.max(largest, batch.length(i));
         partialChecksums += batch.isChecksumPartial(i) ? 1 : 0;
         if (batch.isSuperPacket(i)) {
-            superPackets++;
+            gsoPackets++;
             segmentSize = batch.segmentSize(i);
             lastProtocol = batch.protocol(i);
         }

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * UDP_GRO, the kernel segments the message.
  */
 class UdpOffloadsTest extends OffloadSockets {
-    private static final int MOST = KernelRelease.here().mostDatagrams();
+    private static final int MAX_DATAGRAMS = KernelRelease.here().mostDatagrams();
 
     // ---- grouping datagrams into messages
 
@@ -48,10 +48,10 @@ class UdpOffloadsTest extends OffloadSockets {
 
     @Test
     void aMessageHasAsManyDatagramsAsTheKernelTakes() throws IOException {
-        var sizes = new int[MOST];
+        var sizes = new int[MAX_DATAGRAMS];
         Arrays.fill(sizes, 100);
         assertThat(messagesOf(sizes)).isOne();
-        sizes = new int[MOST + 1];
+        sizes = new int[MAX_DATAGRAMS + 1];
         Arrays.fill(sizes, 100);
         assertThat(messagesOf(sizes)).isEqualTo(2);
     }
@@ -61,8 +61,8 @@ class UdpOffloadsTest extends OffloadSockets {
         var sizes = new int[45];
         Arrays.fill(sizes, 1472); // 66,240 bytes; 44 of them are 64,768
         assertThat(messagesOf(sizes)).isEqualTo(2);
-        assertThat(messagesOf(LARGEST)).isOne();
-        int half = LARGEST / 2;
+        assertThat(messagesOf(MAX_PAYLOAD)).isOne();
+        int half = MAX_PAYLOAD / 2;
         messagesOf(half + 1, half); // one message, but too long for loopback to carry unsegmented
         assertThat(messagesOf(half + 1, half + 1)).isEqualTo(2);
     }
@@ -87,7 +87,7 @@ class UdpOffloadsTest extends OffloadSockets {
             append(i % 3 == 2 ? THREE : TWO, 0, 300);
         }
         sender.send(sent, 0, sent.count());
-        assertThat(arrived(joining, 4))
+        assertThat(arrived(groSocket, 4))
                 .containsExactly(expected.get(0), expected.get(1), expected.get(3), expected.get(4));
         assertThat(messages).isEqualTo(2);
         assertThat(arrived(plain, 2)).containsExactly(expected.get(2), expected.get(5));
@@ -100,19 +100,19 @@ class UdpOffloadsTest extends OffloadSockets {
             append(TWO, i % 4, 300);
         }
         sender.send(sent, 0, sent.count());
-        assertThat(arrived(joining, 8)).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(arrived(groSocket, 8)).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(messages).isEqualTo(4);
     }
 
     @Test
-    void whatIsDroppedIsNoPartOfAMessage() throws IOException {
+    void droppedPacketsAreLeftOutOfAMessage() throws IOException {
         for (int i = 0; i < 5; i++) {
             append(TWO, 0, 300);
         }
         sent.drop(2, DropReason.MARTIAN);
         expected.remove(2);
         sender.send(sent, 0, sent.count());
-        assertThat(arrived(joining, 4)).containsExactlyElementsOf(expected);
+        assertThat(arrived(groSocket, 4)).containsExactlyElementsOf(expected);
         assertThat(messages).isOne();
     }
 
@@ -126,17 +126,17 @@ class UdpOffloadsTest extends OffloadSockets {
             append(TWO, 0, size);
         }
         sender.send(sent, 0, sent.count());
-        assertThat(arrived(joining, sizes.length)).containsExactlyElementsOf(expected);
+        assertThat(arrived(groSocket, sizes.length)).containsExactlyElementsOf(expected);
         return messages;
     }
 
     // ---- segmented GSO packets
 
     @Test
-    void aCutSuperPacketIsOneMessage() throws IOException {
-        appendCut(TWO, 0, 104, 1346, 40 * 1346 + 17);
+    void aSegmentedGsoPacketIsOneMessage() throws IOException {
+        appendSegmented(TWO, 0, 104, 1346, 40 * 1346 + 17);
         sender.send(sent, 0, 1);
-        assertThat(arrived(joining, 41)).containsExactlyElementsOf(expected);
+        assertThat(arrived(groSocket, 41)).containsExactlyElementsOf(expected);
         assertThat(messages).isOne();
         assertThat(received.length(0)).isEqualTo(1450);
         assertThat(received.length(40)).as("the odd last").isEqualTo(104 + 17);
@@ -146,11 +146,11 @@ class UdpOffloadsTest extends OffloadSockets {
     }
 
     @Test
-    void aProgramThatKnowsNothingOfItReceivesTheSegments() throws IOException {
+    void aSocketWithoutGroReceivesTheSegments() throws IOException {
         var address = new InetSocketAddress("127.0.21.4", sender.localAddress().getPort());
         try (var program = new DatagramSocket(address)) {
             program.setSoTimeout(10_000);
-            appendCut(IpAddress.parse("127.0.21.4"), 0, 104, 1346, 20 * 1346 + 17);
+            appendSegmented(IpAddress.parse("127.0.21.4"), 0, 104, 1346, 20 * 1346 + 17);
             sender.send(sent, 0, 1);
             for (byte[] segment : expected) {
                 var datagram = new DatagramPacket(new byte[2000], 2000);
@@ -162,33 +162,33 @@ class UdpOffloadsTest extends OffloadSockets {
     }
 
     @Test
-    void aSuperPacketThatIsCutSideBySideIsOneMessage() throws IOException {
-        appendSideBySide(TWO, 0, 1472, 43 * 1472 + 100);
+    void contiguousSegmentsAreOneMessage() throws IOException {
+        appendContiguous(TWO, 0, 1472, 43 * 1472 + 100);
         sender.send(sent, 0, sent.count());
-        assertThat(arrived(joining, 44)).containsExactlyElementsOf(expected);
+        assertThat(arrived(groSocket, 44)).containsExactlyElementsOf(expected);
         assertThat(messages).isOne();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {45, 64, 65, 100, 128})
-    void segmentsSideBySideOfMoreThanOneMessageAllArrive(int segments) throws IOException {
-        appendSideBySide(TWO, 0, 400 + segments, (segments - 1) * (400 + segments) + 3);
+    void contiguousSegmentsSpanningSeveralMessagesAllArrive(int segments) throws IOException {
+        appendContiguous(TWO, 0, 400 + segments, (segments - 1) * (400 + segments) + 3);
         append(TWO, 0, 77);
-        appendCut(TWO, 0, 62, 1398, 10 * 1398);
+        appendSegmented(TWO, 0, 62, 1398, 10 * 1398);
         sender.send(sent, 0, sent.count());
-        assertThat(arrived(joining, segments + 11)).containsExactlyElementsOf(expected);
+        assertThat(arrived(groSocket, segments + 11)).containsExactlyElementsOf(expected);
     }
 
     @Test
-    void withoutOffloadsSegmentsSideBySideAreADatagramEach() throws IOException {
-        appendSideBySide(ONE, 0, 1000, 9 * 1000 + 1);
+    void withoutOffloadsContiguousSegmentsAreSentIndividually() throws IOException {
+        appendContiguous(ONE, 0, 1000, 9 * 1000 + 1);
         plain.send(sent, 0, sent.count());
         assertThat(arrived(sender, 10)).containsExactlyElementsOf(expected);
     }
 
     /** The same address with an explicit peer port is a different destination. */
     @Test
-    void aPortOfItsOwnIsObeyed() throws IOException {
+    void usesAnExplicitPeerPort() throws IOException {
         try (var other = LinuxUdpSocket.open(TWO, 0)) {
             append(TWO, 0, 100);
             byte[] toOther = content(0, 100);
@@ -196,45 +196,45 @@ class UdpOffloadsTest extends OffloadSockets {
             sent.setPeerPort(index, other.localAddress().getPort());
             append(TWO, 0, 100);
             sender.send(sent, 0, sent.count());
-            assertThat(arrived(joining, 2)).containsExactlyElementsOf(expected);
+            assertThat(arrived(groSocket, 2)).containsExactlyElementsOf(expected);
             assertThat(arrived(other, 1)).containsExactly(toOther);
         }
     }
 
     @Test
-    void aSuperPacketOfMoreThanOneMessageLosesNothing() throws IOException {
-        appendCut(TWO, 0, 104, 400, 128 * 400); // 128 segments, 64,512 bytes with their heads
-        appendCut(TWO, 0, 104, 1346, 48 * 1346); // 48 segments, 69,600 bytes
+    void aGsoPacketSpanningSeveralMessagesLosesNothing() throws IOException {
+        appendSegmented(TWO, 0, 104, 400, 128 * 400); // 128 segments, 64,512 bytes with their heads
+        appendSegmented(TWO, 0, 104, 1346, 48 * 1346); // 48 segments, 69,600 bytes
         append(TWO, 0, 1450);
         sender.send(sent, 0, 3);
-        assertThat(arrived(joining, 128 + 48 + 1)).containsExactlyElementsOf(expected);
+        assertThat(arrived(groSocket, 128 + 48 + 1)).containsExactlyElementsOf(expected);
         assertThat(messages)
                 .as("the 128; then 45, and 3 with the one behind them")
-                .isEqualTo(128 / MOST + 2);
+                .isEqualTo(128 / MAX_DATAGRAMS + 2);
     }
 
     /** Each segment needs two iovecs, so one call holds 1,024 segments and the next segment forces a flush. */
     @ParameterizedTest
     @ValueSource(ints = {1023, 1024, 1025, 2100})
-    void moreSegmentsThanThereArePiecesAreSentInTurns(int segments) throws IOException {
+    void segmentsBeyondTheIovecLimitUseSeveralCalls(int segments) throws IOException {
         int left = segments;
         while (left > 0) {
             int count = Math.min(left, 64);
-            appendCut(TWO, 0, 60, 40, count * 40);
+            appendSegmented(TWO, 0, 60, 40, count * 40);
             left -= count;
         }
         sender.send(sent, 0, sent.count());
-        assertThat(arrived(joining, segments)).containsExactlyElementsOf(expected);
-        assertThat(messages).isEqualTo(Math.ceilDiv(segments, MOST));
+        assertThat(arrived(groSocket, segments)).containsExactlyElementsOf(expected);
+        assertThat(messages).isEqualTo(Math.ceilDiv(segments, MAX_DATAGRAMS));
     }
 
     @Test
-    void moreMessagesThanOneCallTakesAreSentInTurns() throws IOException {
+    void messagesBeyondTheCallLimitUseSeveralCalls() throws IOException {
         for (int size = 1; size <= 200; size++) {
             append(TWO, 0, size); // increasing sizes, so that no two share a message
         }
         sender.send(sent, 0, 200);
-        assertThat(arrived(joining, 200)).containsExactlyElementsOf(expected);
+        assertThat(arrived(groSocket, 200)).containsExactlyElementsOf(expected);
         assertThat(messages).isEqualTo(200);
     }
 
@@ -246,9 +246,9 @@ class UdpOffloadsTest extends OffloadSockets {
      */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void keepsEachFlowWhatItIs(long seed) throws IOException {
+    void preservesTheOrderAndContentOfEachFlow(long seed) throws IOException {
         var random = new Random(seed);
-        int[] sizes = {0, 1, 2, 7, 100, 500, 1450, 1450, 1450, 1450, 9000, LARGEST};
+        int[] sizes = {0, 1, 2, 7, 100, 500, 1450, 1450, 1450, 1450, 9000, MAX_PAYLOAD};
         for (int round = 0; round < 30; round++) {
             sent.clear();
             expected.clear();
@@ -261,7 +261,7 @@ class UdpOffloadsTest extends OffloadSockets {
                 if (random.nextInt(8) == 0) {
                     int size = 1 + random.nextInt(1400);
                     int payload = 1 + random.nextInt(Math.min(60_000, size * PacketBatch.MAX_SEGMENTS));
-                    appendCut(peer, flow, 46 + random.nextInt(140), size, payload);
+                    appendSegmented(peer, flow, 46 + random.nextInt(140), size, payload);
                 } else {
                     int size = sizes[random.nextInt(sizes.length)];
                     for (int run = random.nextInt(5); run >= 0; run--) {
@@ -273,7 +273,7 @@ class UdpOffloadsTest extends OffloadSockets {
                 toJoining += flow % 2 == 0 ? added.size() : 0;
             }
             sender.send(sent, 0, sent.count());
-            var arrived = new ArrayList<>(arrived(joining, toJoining));
+            var arrived = new ArrayList<>(arrived(groSocket, toJoining));
             arrived.addAll(arrived(plain, expected.size() - toJoining));
             var flows = byFlow(arrived);
             byFlow(expected)
@@ -298,9 +298,9 @@ class UdpOffloadsTest extends OffloadSockets {
         assertThat(plain.kind()).isEqualTo("linux (sendmmsg; no UDP_SEGMENT, no UDP_GRO)");
         append(TWO, 0, 300);
         append(TWO, 0, 300);
-        appendCut(TWO, 0, 100, 200, 1000);
+        appendSegmented(TWO, 0, 100, 200, 1000);
         plain.send(sent, 0, 3);
-        assertThat(arrived(joining, 7)).containsExactlyElementsOf(expected);
+        assertThat(arrived(groSocket, 7)).containsExactlyElementsOf(expected);
         assertThat(messages).isEqualTo(7);
         assertThat(Packets.peer(received, 6)).isEqualTo(THREE);
     }
@@ -308,13 +308,13 @@ class UdpOffloadsTest extends OffloadSockets {
     // ---- receiving
 
     @Test
-    void aJoinedMessageBeyondItsSlotLosesItsEnd() throws IOException {
+    void aGroMessageLargerThanItsSlotIsTruncated() throws IOException {
         for (int i = 0; i < 4; i++) {
             append(TWO, 0, 300);
         }
         sender.send(sent, 0, 4);
         try (var small = new PacketBatch(4, 700)) {
-            Packets.receive(joining, joining::receive, small, 3);
+            Packets.receive(groSocket, groSocket::receive, small, 3);
             assertThat(small.slotsUsed()).isOne();
             assertThat(Packets.bytes(small, 0)).isEqualTo(expected.get(0));
             assertThat(Packets.bytes(small, 1)).isEqualTo(expected.get(1));
@@ -325,7 +325,7 @@ class UdpOffloadsTest extends OffloadSockets {
 
     /** More datagrams are queued than a batch can hold, so the rest must stay in the socket. */
     @Test
-    void aFloodOfJoinedMessagesDoesNotOverflowABatch() throws IOException {
+    void aFloodOfGroMessagesDoesNotOverflowABatch() throws IOException {
         for (int i = 0; i < 200; i++) {
             append(TWO, 0, 1 + i / 50);
         }
@@ -336,7 +336,7 @@ class UdpOffloadsTest extends OffloadSockets {
             int taken = 0;
             while (taken < 5000) {
                 small.clear();
-                Packets.receive(joining, joining::receive, small, 1);
+                Packets.receive(groSocket, groSocket::receive, small, 1);
                 for (int i = 0; i < small.count(); i++) {
                     assertThat(Packets.bytes(small, i)).isEqualTo(expected.get((taken + i) % 200));
                 }
@@ -353,7 +353,7 @@ class UdpOffloadsTest extends OffloadSockets {
                 append(IPV6, 0, 1400);
             }
             append(IPV6, 0, 7);
-            appendCut(IPV6, 0, 104, 1346, 30 * 1346 + 5);
+            appendSegmented(IPV6, 0, 104, 1346, 30 * 1346 + 5);
             ipv6.send(sent, 0, sent.count());
             assertThat(arrived(ipv6, 6 + 31)).containsExactlyElementsOf(expected);
             assertThat(messages).isEqualTo(2);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UnixDatagramTest {
-    private static final int ROOM = 64;
+    private static final int BUFFER_SIZE = 64;
 
     private final CallState state = new CallState();
     private int receiver = -1;
@@ -60,9 +60,9 @@ class UnixDatagramTest {
 
     private String received() throws IOException {
         try (var arena = Arena.ofConfined()) {
-            MemorySegment memory = arena.allocate(ROOM);
+            MemorySegment memory = arena.allocate(BUFFER_SIZE);
             int bytes = LinuxException.check(
-                    SocketCalls.recv(state, receiver, memory.address(), ROOM, SocketCalls.MSG_DONTWAIT),
+                    SocketCalls.recv(state, receiver, memory.address(), BUFFER_SIZE, SocketCalls.MSG_DONTWAIT),
                     "recv",
                     "test");
             return new String(memory.asSlice(0, bytes).toArray(JAVA_BYTE), UTF_8);
@@ -103,7 +103,7 @@ class UnixDatagramTest {
     }
 
     @Test
-    void saysThatNobodyReceives() {
+    void failsIfNoSocketIsBound() {
         assertThatThrownBy(() -> UnixDatagram.send(directory + "/nobody", new byte[1]))
                 .isInstanceOf(LinuxException.class)
                 .hasMessageStartingWith("connect " + directory + "/nobody: ENOENT");
@@ -111,7 +111,7 @@ class UnixDatagramTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "relative", "vsock:2:1234"})
-    void refusesWhatIsNoAddress(String address) {
+    void rejectsInvalidAddresses(String address) {
         assertThatIllegalArgumentException().isThrownBy(() -> UnixDatagram.send(address, new byte[1]));
     }
 

@@ -1,0 +1,161 @@
+package io.dunlin.docker;
+
+import io.dunlin.docker.engine.Engine;
+import io.dunlin.docker.engine.EngineException;
+import io.dunlin.node.EndpointSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Reattaches containers that kept running while the node or one of its networks was down. Docker sends no requests for
+ * such containers, so they are found through the node's saved state.
+ */
+final class ContainerRestorer {
+    /** The timeout for inspecting a container through the Engine API. */
+    private static final Duration INSPECT_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+    private final DockerState state;
+    private final DockerNetworks networks;
+    private final Containers containers;
+    private final Engine engine;
+    private final Consumer<String> log;
+    private volatile boolean isClosed;
+
+    ContainerRestorer(
+            DockerState state, DockerNetworks networks, Containers containers, Engine engine, Consumer<String> log) {
+        this.state = state;
+        this.networks = networks;
+        this.containers = containers;
+        this.engine = engine;
+        this.log = log;
+    }
+
+    /** Starts reattaching the saved containers in the background. */
+    void start() {
+        Thread.ofVirtual().name("docker-restore").start(() -> {
+            List<Attachment> before = state.attachments().stream()
+                    .filter(Attachment::isJoined)
+                    .sorted(Comparator.comparing(
+                                    (Attachment each) -> each.ports().isEmpty())
+                            .thenComparing(this::networkName))
+                    .toList();
+            before.forEach(this::claim); // reserve all addresses first, so that nothing else is allocated one of them
+            restoreAll(before);
+        });
+    }
+
+    /** Reattaches containers whose networks were recreated, and retries incomplete container setups. */
+    void reconcile() {
+        List<Attachment> lost = state.attachments().stream()
+                .filter(containers::hasLostInterface)
+                .toList();
+        for (Attachment each : lost) { // detach all before reattaching any, because they may share services
+            try {
+                containers.detach(each);
+            } catch (IOException | RuntimeException e) {
+                log.accept("cannot clean up after container " + each.name() + ": " + e.getMessage());
+            }
+        }
+        restoreAll(lost);
+        containers.retryIncomplete();
+    }
+
+    private void restoreAll(List<Attachment> attachments) {
+        attachments.stream()
+                .collect(Collectors.groupingBy(Attachment::sandbox))
+                .values()
+                .forEach(container -> Thread.ofVirtual().name("docker-restore").start(() -> restore(container)));
+    }
+
+    private String networkName(Attachment joined) {
+        return state.network(joined.network()).map(DockerNetwork::name).orElse("");
+    }
+
+    private void claim(Attachment joined) {
+        try {
+            var _ = networks.overlay(joined.network()).reserveAddresses(joined.reservation(), joined.addresses());
+        } catch (IOException | RuntimeException e) {
+            log.accept("cannot reattach container " + joined.name() + " yet: " + e.getMessage()); // restore() retries
+        }
+    }
+
+    /**
+     * Reattaches one container, retrying until it succeeds or the container is gone.
+     *
+     * @param attachments one attachment per network. The first provides the default route, matching Docker's choice:
+     *     the network with the published ports, or else the first by name
+     */
+    private void restore(List<Attachment> attachments) {
+        var waiting = new ArrayList<>(attachments);
+        var lastErrors = new HashMap<String, String>();
+        while (!isClosed && !waiting.isEmpty()) {
+            for (Attachment each : List.copyOf(waiting)) {
+                try {
+                    Optional<EndpointSpec> place = state.attachments().contains(each) ? place(each) : Optional.empty();
+                    if (place.isPresent()) {
+                        containers.reattach(each, place.get());
+                    }
+                    waiting.remove(each);
+                } catch (IOException | RuntimeException e) {
+                    String reason = String.valueOf(e.getMessage());
+                    if (!reason.equals(lastErrors.put(each.reservation(), reason))) {
+                        log.accept("cannot reattach container " + each.name() + " yet: " + reason);
+                    }
+                }
+            }
+            if (!waiting.isEmpty()) {
+                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+            }
+        }
+    }
+
+    /**
+     * Locates a container's network namespace. If the Docker daemon has its own mount namespace, the sandbox path is
+     * not visible, and the container's process ID is used instead. The container's name is not used, because it may
+     * have changed or been reused.
+     *
+     * @return the endpoint to attach, or empty if the container has stopped
+     */
+    private Optional<EndpointSpec> place(Attachment joined) throws IOException {
+        Path sandbox = Path.of(joined.sandbox());
+        boolean isNamespace = Files.exists(sandbox)
+                && !Files.getFileStore(sandbox).equals(Files.getFileStore(sandbox.resolveSibling(".")));
+        if (isNamespace) {
+            return Optional.of(Containers.spec(joined));
+        }
+        Optional<String> id = engine.network(joined.network())
+                .map(network -> network.attached().get(joined.endpoint()))
+                .flatMap(Engine.Attached::container);
+        if (id.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            long pid = engine.container(id.get(), INSPECT_TIMEOUT).pid();
+            return pid == 0
+                    ? Optional.empty()
+                    : Optional.of(Containers.spec(joined).pid(pid));
+        } catch (EngineException e) {
+            if (e.isUnknown()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Stops reattaching containers. Endpoints that are already attached are closed with the node. */
+    void close() {
+        isClosed = true;
+    }
+}

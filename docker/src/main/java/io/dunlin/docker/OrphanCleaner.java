@@ -1,0 +1,112 @@
+package io.dunlin.docker;
+
+import io.dunlin.docker.engine.DaemonUnreachableException;
+import io.dunlin.docker.engine.Engine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Periodically reconciles state for which there are no notifications. It reattaches containers that have lost their
+ * network, and releases resources that Docker leaked, for example because its daemon was killed during a request. A
+ * resource is released only if the daemon does not know it in two consecutive runs, because in the first run it might
+ * still have been under creation.
+ */
+final class OrphanCleaner {
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
+
+    private final DockerState state;
+    private final DockerNetworks networks;
+    private final Attachments attachments;
+    private final ContainerRestorer restorer;
+    private final Engine engine;
+    private final Consumer<String> log;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private Set<String> previouslyMissing = Set.of(); // confined to the cleanup thread
+    private volatile Optional<String> lastError = Optional.empty();
+
+    OrphanCleaner(
+            DockerState state,
+            DockerNetworks networks,
+            Attachments attachments,
+            ContainerRestorer restorer,
+            Engine engine,
+            Consumer<String> log) {
+        this.state = state;
+        this.networks = networks;
+        this.attachments = attachments;
+        this.restorer = restorer;
+        this.engine = engine;
+        this.log = log;
+    }
+
+    void start() {
+        Thread.ofVirtual().name("docker-tidying").start(() -> {
+            try {
+                while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                    reconcile();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    /** Runs once. Releases nothing while the daemon is unreachable. */
+    void reconcile() {
+        var missing = new HashSet<String>();
+        Optional<String> failure = Optional.empty();
+        try {
+            restorer.reconcile();
+            for (DockerNetwork network : state.networks()) {
+                Optional<Engine.Network> existing = engine.network(network.id());
+                reconcile(network, existing.map(Engine.Network::attached).orElse(Map.of()), missing);
+                if (existing.isEmpty() && isGone(network.id(), missing)) {
+                    networks.delete(network.id());
+                    log.accept("removed network " + network.name() + ", which Docker has deleted");
+                }
+            }
+        } catch (DaemonUnreachableException e) {
+            missing.clear(); // A host need not run Docker at all times.
+        } catch (IOException | RuntimeException e) {
+            missing.clear();
+            failure = Optional.of("cleanup of Docker's networks: " + (e instanceof IOException ? e.getMessage() : e));
+        }
+        previouslyMissing = missing;
+        if (!failure.equals(lastError)) {
+            failure.ifPresent(log);
+        }
+        lastError = failure;
+    }
+
+    /** Returns why the last run failed, if it did. */
+    Optional<String> lastError() {
+        return lastError;
+    }
+
+    private void reconcile(DockerNetwork network, Map<String, Engine.Attached> existing, Set<String> missing)
+            throws IOException {
+        for (Attachment each : state.attachments()) {
+            boolean isUnknown = each.network().equals(network.id()) && !existing.containsKey(each.endpoint());
+            if (isUnknown && isGone(each.reservation(), missing)) {
+                attachments.remove(each);
+                log.accept("released addresses " + each.addresses() + ": Docker has no container that uses them");
+            }
+        }
+    }
+
+    private boolean isGone(String id, Set<String> missing) {
+        missing.add(id);
+        return previouslyMissing.contains(id);
+    }
+
+    void close() {
+        closed.countDown();
+    }
+}

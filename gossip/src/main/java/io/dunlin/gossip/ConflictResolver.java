@@ -1,0 +1,129 @@
+package io.dunlin.gossip;
+
+import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.wire.Message.Alive;
+import io.dunlin.gossip.wire.Message.NodeState;
+import io.dunlin.gossip.wire.Message.Ping;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Resolves conflicting views of a member, which memberlist leaves unresolved until the member has been dead for long
+ * enough. For example, if one host changes its address while another is partitioned, each rejects the other's messages
+ * afterwards. Two cases are handled:
+ * <ul>
+ *   <li>A member is announced at a new address. Its old address is pinged. If the member responds there, it keeps its
+ *       name; otherwise the announcement is accepted.
+ *   <li>A member is suspected or declared dead by a peer that knows only an older incarnation, and hence not the new
+ *       address. That peer is sent the current state.
+ * </ul>
+ */
+final class ConflictResolver {
+    /** The maximum number of concurrent address checks. Further conflicts are handled when they are announced again. */
+    private static final int MAX_PENDING_CHECKS = 256;
+
+    private final Profile profile;
+    private final Clock clock;
+    private final MemberTable table;
+    private final Roster roster;
+    private final LocalHealth health;
+    private final PendingAcks acks;
+    private final PauseDetector pauses;
+    private final PacketSender sender;
+    private final StreamPings streamPings;
+    private final DropCounters drops;
+    private final Map<String, AddressCheck> pendingChecks = new HashMap<>();
+
+    ConflictResolver(
+            Profile profile,
+            Clock clock,
+            MemberTable table,
+            Roster roster,
+            LocalHealth health,
+            PendingAcks acks,
+            PauseDetector pauses,
+            PacketSender sender,
+            StreamPings streamPings,
+            DropCounters drops) {
+        this.profile = profile;
+        this.clock = clock;
+        this.table = table;
+        this.roster = roster;
+        this.health = health;
+        this.acks = acks;
+        this.pauses = pauses;
+        this.sender = sender;
+        this.streamPings = streamPings;
+        this.drops = drops;
+    }
+
+    /**
+     * Checks whether a member has left its known address.
+     *
+     * @param accept applies the announcement; called if the old address does not respond
+     */
+    void checkAddressChange(NodeState known, Alive announcement, Consumer<Alive> accept) {
+        if (pendingChecks.size() < MAX_PENDING_CHECKS && !acks.isFull() && !pendingChecks.containsKey(known.name())) {
+            var check = new AddressCheck(known, announcement, accept);
+            pendingChecks.put(known.name(), check);
+            check.start();
+        }
+    }
+
+    /** Sends a member's current state to a peer that accused an older incarnation of that member. */
+    void correctAccuser(String accuser, NodeState known) {
+        NodeState to = table.get(accuser);
+        if (to != null && MemberTable.isLive(to) && !roster.isSelf(accuser)) {
+            sender.sendWithoutGossip(
+                    to, new Alive(known.incarnation(), known.name(), known.address(), known.meta(), known.versions()));
+        }
+    }
+
+    private final class AddressCheck implements PendingAcks.Waiter {
+        private final NodeState known;
+        private final Alive announcement;
+        private final Consumer<Alive> accept;
+        private final long sequence;
+        private boolean isAnswered;
+
+        AddressCheck(NodeState known, Alive announcement, Consumer<Alive> accept) {
+            this.known = known;
+            this.announcement = announcement;
+            this.accept = accept;
+            this.sequence = acks.expect(this);
+        }
+
+        void start() {
+            long length = health.scale(profile.probeInterval());
+            long end = clock.nanoTime() + length;
+            ping();
+            clock.schedule(length / 2, this::ping);
+            clock.schedule(length, () -> end(end));
+            streamPings.ping(known, sequence, length, () -> acks.ack(sequence));
+        }
+
+        private void ping() {
+            if (!isAnswered) {
+                sender.sendWithoutGossip(known, new Ping(sequence, known.name(), roster.source()));
+            }
+        }
+
+        @Override
+        public void ack() {
+            isAnswered = true;
+        }
+
+        private void end(long due) {
+            acks.forget(sequence);
+            pendingChecks.remove(known.name());
+            InetSocketAddress there = announcement.address();
+            if (isAnswered) {
+                drops.count(DropReason.NAME_CONFLICT, known.name() + " at " + there, null);
+            } else if (!pauses.wasPaused(due)) {
+                accept.accept(announcement);
+            }
+        }
+    }
+}

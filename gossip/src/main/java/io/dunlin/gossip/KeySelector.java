@@ -1,0 +1,36 @@
+package io.dunlin.gossip;
+
+import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.gossip.wire.Message.NodeState;
+import io.dunlin.gossip.wire.TurningKeys;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the encryption key for messages to a member. A null result means the key ring's primary key, which is used
+ * for members that have not announced a shared rotating key and for peers known only by address.
+ */
+final class KeySelector {
+    private final @Nullable TurningKeys keys;
+    private final MemberTable table;
+
+    /**
+     * Creates a selector.
+     *
+     * @param keys the rotating keys, or null if encryption is disabled
+     */
+    KeySelector(@Nullable TurningKeys keys, MemberTable table) {
+        this.keys = keys;
+        this.table = table;
+    }
+
+    KeyRing.@Nullable Key of(NodeState member) {
+        return keys == null ? null : keys.keyFor(member.meta());
+    }
+
+    /** Returns the key for the named member, or null if that member is not known at {@code address}. */
+    KeyRing.@Nullable Key of(String name, InetSocketAddress address) {
+        NodeState known = table.get(name);
+        return known == null || !known.address().equals(address) ? null : of(known);
+    }
+}

@@ -1,0 +1,28 @@
+package io.dunlin.ipsec.aead;
+
+import io.dunlin.vxlan.wire.Memory;
+import java.util.Objects;
+
+/**
+ * Validates the input and output ranges of an encryption. All engines use it, and it is the only bounds check for
+ * native code.
+ */
+final class EncryptionBounds {
+    private EncryptionBounds() {}
+
+    /**
+     * Checks that the input and output are within the memory, and either start at the same offset or do not overlap.
+     *
+     * @throws IndexOutOfBoundsException if either range is out of bounds
+     * @throws IllegalArgumentException if the ranges partially overlap, which the engines would handle differently
+     */
+    static void check(Memory memory, int from, int length, int to) {
+        long sealed = (long) length + Aead.TAG_LENGTH;
+        Objects.checkFromIndexSize(from, (long) length, memory.size());
+        Objects.checkFromIndexSize(to, sealed, memory.size());
+        if (from != to && to < from + length && from < to + sealed) {
+            throw new IllegalArgumentException("cannot encrypt " + length + " bytes at offset " + from + " to offset "
+                    + to + ": the ranges overlap");
+        }
+    }
+}

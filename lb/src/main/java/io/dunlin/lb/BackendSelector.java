@@ -1,0 +1,163 @@
+package io.dunlin.lb;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.PriorityQueue;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Selects the backend for a new flow. Thread-safe and allocation-free. */
+sealed interface BackendSelector {
+    /** Returns the index of the selected candidate for the given client address. */
+    int choose(long clientHigh, long clientLow);
+
+    /**
+     * Returns the selector that implements a strategy.
+     *
+     * @param candidates the eligible backends; must not be empty
+     * @param cursor the service's round-robin counter, which preserves the position when backends are added or removed
+     */
+    static BackendSelector of(Strategy strategy, Member[] candidates, AtomicLong cursor) {
+        return switch (strategy) {
+            case ROUND_ROBIN -> new RoundRobin(turns(candidates), cursor);
+            case LEAST_FLOWS -> new LeastFlows(candidates, cursor);
+            case CLIENT_HASH -> new ClientHash(candidates);
+        };
+    }
+
+    /**
+     * Weighted round robin. All workers share the cursor, and nothing else, so the distribution is exact across
+     * workers.
+     */
+    final class RoundRobin implements BackendSelector {
+        private final int[] turns;
+        private final AtomicLong cursor;
+
+        private RoundRobin(int[] turns, AtomicLong cursor) {
+            this.turns = turns;
+            this.cursor = cursor;
+        }
+
+        @Override
+        public int choose(long clientHigh, long clientLow) {
+            return turns[(int) (cursor.getAndIncrement() % turns.length)];
+        }
+    }
+
+    /**
+     * Selects the backend with the fewest flows relative to its weight. Ties are broken in round-robin order; otherwise
+     * every node would send the start of a burst to the first backend.
+     */
+    final class LeastFlows implements BackendSelector {
+        private final Member[] candidates;
+        private final AtomicLong cursor;
+
+        private LeastFlows(Member[] candidates, AtomicLong cursor) {
+            this.candidates = candidates;
+            this.cursor = cursor;
+        }
+
+        @Override
+        public int choose(long clientHigh, long clientLow) {
+            int start = (int) (cursor.getAndIncrement() % candidates.length);
+            int best = start;
+            for (int k = 1; k < candidates.length; k++) {
+                int other = (start + k) % candidates.length;
+                if (isLess(candidates[other], candidates[best])) {
+                    best = other;
+                }
+            }
+            return best;
+        }
+
+        private static boolean isLess(Member one, Member other) {
+            return (long) one.flows().get() * other.backend().weight()
+                    < (long) other.flows().get() * one.backend().weight();
+        }
+    }
+
+    /**
+     * Rendezvous hashing (Thaler and Ravishankar 1998). Each candidate is scored by hashing its name with the client's
+     * address, and the highest score wins; the weighted score is -w / ln(u). Candidates that share a name also hash
+     * their node name. This costs one hash per candidate for each new flow, whereas a Maglev table would cost 100 table
+     * entries per candidate.
+     */
+    final class ClientHash implements BackendSelector {
+        private final long[] names;
+        private final int[] weights;
+        private final boolean weighted;
+
+        private ClientHash(Member[] candidates) {
+            var seen = new HashSet<String>();
+            var shared = new HashSet<String>();
+            for (Member candidate : candidates) {
+                String name = candidate.backend().name();
+                if (!seen.add(name)) {
+                    shared.add(name);
+                }
+            }
+            names = new long[candidates.length];
+            weights = new int[candidates.length];
+            for (int i = 0; i < candidates.length; i++) {
+                Backend backend = candidates[i].backend();
+                long node = shared.contains(backend.name()) ? backend.node().hashCode() : 0;
+                names[i] = FlowHash.mix(backend.name().hashCode(), node);
+                weights[i] = candidates[i].backend().weight();
+            }
+            weighted = Arrays.stream(weights).anyMatch(weight -> weight != weights[0]);
+        }
+
+        @Override
+        public int choose(long clientHigh, long clientLow) {
+            int best = 0;
+            double bestScore = Double.NEGATIVE_INFINITY;
+            for (int i = 0; i < names.length; i++) {
+                double drawn = ((FlowHash.mix(names[i] ^ clientHigh, clientLow) >>> 11) + 0.5) * 0x1p-53;
+                double score = weighted ? -weights[i] / Math.log(drawn) : drawn;
+                if (score > bestScore) {
+                    best = i;
+                    bestScore = score;
+                }
+            }
+            return best;
+        }
+    }
+
+    /**
+     * Returns one round of the schedule, in which each candidate appears in proportion to its weight, spread as evenly
+     * as possible. The k-th of a candidate's w turns is placed at (k + 1/2) / w of the round, and the turns are sorted
+     * by that position.
+     */
+    private static int[] turns(Member[] candidates) {
+        int divisor = 0;
+        for (Member candidate : candidates) {
+            divisor = greatestCommonDivisor(candidate.backend().weight(), divisor);
+        }
+        record Turn(int candidate, int k, int weight) {
+            double position() {
+                return (k + 0.5) / weight;
+            }
+        }
+        var queue =
+                new PriorityQueue<>(Comparator.comparingDouble(Turn::position).thenComparingInt(Turn::candidate));
+        int length = 0;
+        for (int i = 0; i < candidates.length; i++) {
+            int weight = candidates[i].backend().weight() / divisor;
+            queue.add(new Turn(i, 0, weight));
+            length += weight;
+        }
+        var turns = new int[length];
+        for (int i = 0; i < length; i++) {
+            Turn next = queue.remove();
+            turns[i] = next.candidate();
+            if (next.k() + 1 < next.weight()) {
+                queue.add(new Turn(next.candidate(), next.k() + 1, next.weight()));
+            }
+        }
+        return turns;
+    }
+
+    private static int greatestCommonDivisor(int a, int b) {
+        return b == 0 ? a : greatestCommonDivisor(b, a % b);
+    }
+}

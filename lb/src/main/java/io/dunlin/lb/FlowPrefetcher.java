@@ -1,0 +1,93 @@
+package io.dunlin.lb;
+
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.Memory;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Prefetches the records of flows that are about to be looked up. In a large table each record is a cache miss, and the
+ * CPU executes only about 300 instructions past a miss, little more than one lookup. This class loads the records back
+ * to back, so that their misses overlap. With a million flows, that reduces the lookup time to 0.6 of the original
+ * ({@code FlowTableBenchmark}).
+ *
+ * <p>No lock is taken: the data may change concurrently, but no decision depends on it. Each worker has its own
+ * instance.
+ */
+final class FlowPrefetcher {
+    /**
+     * The maximum number of records prefetched at once. With more, the first would be evicted from the L1 cache before
+     * they are used.
+     */
+    private static final int MAX_BATCH = 64;
+
+    private final FlowTable flows;
+    private final AtomicReference<ServiceTable> services;
+    private final FiveTuple packet = new FiveTuple();
+    private final FlowKey key;
+
+    private final FlowGroups[] groups = new FlowGroups[MAX_BATCH];
+    private final long[] hashes = new long[MAX_BATCH];
+    private final Memory[] records = new Memory[MAX_BATCH];
+    private final int[] at = new int[MAX_BATCH];
+    private int count;
+
+    /** Receives the loaded values, so that the JIT compiler cannot eliminate the loads. */
+    @SuppressWarnings("unused")
+    private int read;
+
+    FlowPrefetcher(FlowTable flows, AtomicReference<ServiceTable> services) {
+        this.flows = flows;
+        this.services = services;
+        key = flows.newKey();
+    }
+
+    /** Queues a prefetch for a packet from a local endpoint. The packet must have passed {@code IpCheck}. */
+    void expectOutbound(PacketBatch batch, int index, int vni) {
+        if (!flows.isLarge() || packet.read(batch, index) != FiveTuple.Kind.FLOW) {
+            return;
+        }
+        Addresses from = packet.addresses;
+        if (services.getAcquire().virtualServiceAt(vni, from.destinationHigh, from.destinationLow) == null) {
+            add(fromBackend(vni));
+        } else {
+            add(key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.sourcePort));
+        }
+    }
+
+    /** Queues a prefetch for a packet to a local endpoint. The packet must have passed {@code IpCheck}. */
+    void expectInbound(PacketBatch batch, int index, int vni) {
+        if (flows.isLarge() && packet.read(batch, index) == FiveTuple.Kind.FLOW) {
+            add(fromBackend(vni));
+        }
+    }
+
+    private FlowKey fromBackend(int vni) {
+        Addresses from = packet.addresses;
+        return key.set(vni, packet.protocol, from.destinationHigh, from.destinationLow, packet.destinationPort);
+    }
+
+    void add(FlowKey expected) {
+        groups[count] = flows.shard(expected).groups();
+        hashes[count] = expected.hash;
+        if (++count == MAX_BATCH) {
+            run();
+        }
+    }
+
+    /** Loads the records queued since the last call, if any. */
+    void run() {
+        if (count == 0) {
+            return;
+        }
+        for (int i = 0; i < count; i++) {
+            records[i] = groups[i].records();
+            at[i] = FlowShard.at(groups[i].likely(hashes[i]));
+        }
+        int all = 0;
+        for (int i = 0; i < count; i++) {
+            all |= records[i].hostI32(at[i]);
+        }
+        read = all;
+        count = 0;
+    }
+}

@@ -1,0 +1,171 @@
+package io.dunlin.lb;
+
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IcmpHeader;
+import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.Memory;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Translates ICMP errors for the {@link Balancer}, which path MTU discovery through a VIP depends on. An error is
+ * redirected to the original sender of the quoted packet, and the quote is restored to what that sender sent. The quote
+ * is untrusted, and is accepted only if it matches an existing flow.
+ */
+final class IcmpErrorTranslator {
+    /** The offset which means that the error has no quote that could belong to a flow. */
+    private static final int NO_QUOTE = -1;
+
+    private final FlowTable flows;
+    private final AtomicReference<ServiceTable> services;
+
+    private final FiveTuple to = new FiveTuple();
+    private final FiveTuple quoted = new FiveTuple();
+    private final FiveTuple quotedTo = new FiveTuple();
+    private final FlowKey key;
+
+    IcmpErrorTranslator(FlowTable flows, AtomicReference<ServiceTable> services) {
+        this.flows = flows;
+        this.services = services;
+        key = flows.newKey();
+    }
+
+    /**
+     * Redirects a client's error about a packet from the VIP to the backend that sent the packet.
+     *
+     * @param packet the tuple of the ICMP error
+     * @param service the service whose VIP the error is addressed to
+     * @return false if the error matches no flow of the service; the packet is then unchanged
+     */
+    boolean errorToService(PacketBatch batch, int index, FiveTuple packet, VirtualService service, int vni) {
+        Addresses from = packet.addresses;
+        int quoteAt = readQuote(batch, index, packet);
+        Addresses about = quoted.addresses;
+        if (quoteAt != NO_QUOTE
+                && about.sourceHigh == from.destinationHigh
+                && about.sourceLow == from.destinationLow
+                // Only the recipient of the quoted packet may report an error.
+                && about.destinationHigh == from.sourceHigh
+                && about.destinationLow == from.sourceLow
+                && (quotesReplyToClient(packet, service, vni) || quotesHairpin(packet, service, vni))) {
+            AddressRewrite.rewriteError(batch, index, packet, to.addresses, quoteAt, quoted, quotedTo);
+            return true;
+        }
+        return false;
+    }
+
+    private int readQuote(PacketBatch batch, int index, FiveTuple packet) {
+        Memory memory = batch.memory();
+        int ip = batch.start(index);
+        int at = packet.transport + IcmpHeader.LENGTH;
+        int end = ip + batch.length(index);
+        return quoted.readQuote(memory, at, end, IpHeader.version(memory, ip)) ? at : NO_QUOTE;
+    }
+
+    /** Matches a quote of VIP → client, which was translated from backend → client. */
+    private boolean quotesReplyToClient(FiveTuple packet, VirtualService service, int vni) {
+        Addresses about = quoted.addresses;
+        key.set(vni, quoted.protocol, about.destinationHigh, about.destinationLow, quoted.destinationPort);
+        FlowShard shard = flows.shard(key);
+        shard.lock();
+        try {
+            int record = shard.findByService(key, service.id(), quoted.sourcePort);
+            if (record == FlowShard.NONE) {
+                return false;
+            }
+            Memory records = shard.records();
+            int at = FlowShard.at(record);
+            to.toBackend(packet, shard, record);
+            quotedTo.addresses.source(FlowRecord.backendHigh(records, at), FlowRecord.backendLow(records, at));
+            quotedTo.sourcePort = FlowRecord.backendPort(records, at);
+            // The backend sees the client's address as its peer, or the VIP in a hairpin flow.
+            quotedTo.addresses.destination(about.destinationHigh, about.destinationLow);
+            if (FlowRecord.isHairpin(records, at)) {
+                quotedTo.addresses.destination(about.sourceHigh, about.sourceLow);
+            }
+            quotedTo.destinationPort = quoted.destinationPort;
+            return true;
+        } finally {
+            shard.unlock();
+        }
+    }
+
+    /** Matches a hairpin quote of VIP → backend, which was translated from backend → VIP. */
+    private boolean quotesHairpin(FiveTuple packet, VirtualService service, int vni) {
+        Addresses about = quoted.addresses;
+        key.set(vni, quoted.protocol, about.destinationHigh, about.destinationLow, quoted.sourcePort);
+        FlowShard shard = flows.shard(key);
+        shard.lock();
+        try {
+            int record =
+                    shard.findByBackend(key, about.destinationHigh, about.destinationLow, quoted.destinationPort, true);
+            if (record == FlowShard.NONE || FlowRecord.service(shard.records(), FlowShard.at(record)) != service.id()) {
+                return false;
+            }
+            to.addresses.source(packet.addresses.destinationHigh, packet.addresses.destinationLow);
+            to.addresses.destination(about.destinationHigh, about.destinationLow);
+            quotedTo.addresses.source(about.destinationHigh, about.destinationLow);
+            quotedTo.sourcePort = quoted.sourcePort;
+            quotedTo.addresses.destination(about.sourceHigh, about.sourceLow);
+            quotedTo.destinationPort = FlowRecord.vipPort(shard.records(), FlowShard.at(record));
+            return true;
+        } finally {
+            shard.unlock();
+        }
+    }
+
+    /**
+     * Translates an error about a packet sent to a backend so that it refers to the VIP, the only address that the
+     * client knows.
+     *
+     * @param packet the tuple of the ICMP error
+     * @return false if the error matches no flow; the packet is then unchanged
+     */
+    boolean errorToClient(PacketBatch batch, int index, FiveTuple packet, int vni) {
+        int quoteAt = readQuote(batch, index, packet);
+        Addresses from = packet.addresses;
+        Addresses about = quoted.addresses;
+        if (quoteAt == NO_QUOTE
+                || about.sourceHigh != from.destinationHigh
+                || about.sourceLow != from.destinationLow
+                || !quotesPacketToBackend(packet, vni)) {
+            return false;
+        }
+        AddressRewrite.rewriteError(batch, index, packet, to.addresses, quoteAt, quoted, quotedTo);
+        return true;
+    }
+
+    private boolean quotesPacketToBackend(FiveTuple packet, int vni) {
+        Addresses from = packet.addresses;
+        Addresses about = quoted.addresses;
+        key.set(vni, quoted.protocol, about.sourceHigh, about.sourceLow, quoted.sourcePort);
+        FlowShard shard = flows.shard(key);
+        shard.lock();
+        try {
+            int record = shard.findByBackend(
+                    key, about.destinationHigh, about.destinationLow, quoted.destinationPort, false);
+            if (record == FlowShard.NONE) {
+                return false;
+            }
+            Memory records = shard.records();
+            int at = FlowShard.at(record);
+            VirtualService service = services.getAcquire().virtualService(FlowRecord.service(records, at));
+            boolean ipv4 = key.isIpv4();
+            if (service == null || !service.hasVip(ipv4)) {
+                return false;
+            }
+            long vipHigh = service.vipHigh(ipv4);
+            long vipLow = service.vipLow(ipv4);
+            to.addresses.copy(from);
+            if (from.sourceLow == about.destinationLow && from.sourceHigh == about.destinationHigh) {
+                to.addresses.source(vipHigh, vipLow); // Replace the backend's address, but keep that of a router.
+            }
+            quotedTo.addresses.copy(about);
+            quotedTo.addresses.destination(vipHigh, vipLow);
+            quotedTo.sourcePort = quoted.sourcePort;
+            quotedTo.destinationPort = FlowRecord.vipPort(records, at);
+            return true;
+        } finally {
+            shard.unlock();
+        }
+    }
+}

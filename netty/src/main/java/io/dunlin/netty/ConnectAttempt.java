@@ -1,0 +1,126 @@
+package io.dunlin.netty;
+
+import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.TcpSockets;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A channel's connection attempt, including name resolution, which counts toward the connect timeout. Confined to the
+ * channel's event loop.
+ */
+final class ConnectAttempt {
+    private final Channel channel;
+    private final InetSocketAddress remote;
+    private final ChannelPromise promise;
+    private @Nullable Future<?> timeout;
+    private @Nullable Future<?> neighborCheck;
+
+    ConnectAttempt(Channel channel, InetSocketAddress remote, ChannelPromise promise) {
+        this.channel = channel;
+        this.remote = remote;
+        this.promise = promise;
+    }
+
+    /** Returns the remote address as the application specified it. */
+    InetSocketAddress remote() {
+        return remote;
+    }
+
+    /**
+     * Starts the timeout and resolves the remote address.
+     *
+     * @param onResolved receives the resolved address
+     * @param onFailure receives the cause if the name is unknown, the attempt times out, or the application cancels it
+     */
+    void begin(SocketHost host, Consumer<InetSocketAddress> onResolved, Consumer<Throwable> onFailure) {
+        int millis = channel.config().getConnectTimeoutMillis();
+        if (millis > 0) {
+            var late = new ConnectTimeoutException("connection timed out after " + millis + " ms: " + remote);
+            timeout = channel.eventLoop().schedule(() -> onFailure.accept(late), millis, TimeUnit.MILLISECONDS);
+        }
+        promise.addListener(done -> {
+            if (done.isCancelled()) {
+                onFailure.accept(new CancellationException());
+            }
+        });
+        if (!remote.isUnresolved()) {
+            onResolved.accept(remote);
+            return;
+        }
+        Promise<InetAddress> address = channel.eventLoop().newPromise();
+        address.addListener(_ -> {
+            if (address.isSuccess()) {
+                onResolved.accept(new InetSocketAddress(address.getNow(), remote.getPort()));
+            } else {
+                onFailure.accept(address.cause());
+            }
+        });
+        Thread.ofVirtual().name("dunlin-name").start(() -> resolve(host, address));
+    }
+
+    private void resolve(SocketHost host, Promise<InetAddress> address) {
+        try {
+            address.setSuccess(host.resolve(remote.getHostString()));
+        } catch (UnknownHostException | RuntimeException e) {
+            address.setFailure(e);
+        }
+    }
+
+    /**
+     * Schedules a check that fails the attempt if it is still pending and no endpoint has the address. The check may
+     * block, so it runs off the event loop.
+     */
+    void watchNeighbor(SocketHost host, InetSocketAddress address, Consumer<Throwable> onFailure) {
+        Promise<Boolean> assigned = channel.eventLoop().newPromise();
+        assigned.addListener(_ -> {
+            if (!assigned.isSuccess()) {
+                onFailure.accept(assigned.cause());
+            }
+        });
+        Runnable check = () -> {
+            try {
+                host.tcpSockets().requireNeighbor(address.getAddress());
+                assigned.setSuccess(true);
+            } catch (NoRouteToHostException e) {
+                assigned.setFailure(e);
+            }
+        };
+        neighborCheck = channel.eventLoop()
+                .schedule(
+                        () -> Thread.startVirtualThread(check),
+                        TcpSockets.NEIGHBOR_TIMEOUT.toNanos(),
+                        TimeUnit.NANOSECONDS);
+    }
+
+    /** Completes the attempt. Returns false if the application has already cancelled it. */
+    boolean succeed() {
+        cancelTimers();
+        return promise.trySuccess();
+    }
+
+    void fail(Throwable cause) {
+        cancelTimers();
+        promise.tryFailure(cause);
+    }
+
+    private void cancelTimers() {
+        if (timeout != null) {
+            timeout.cancel(false);
+        }
+        if (neighborCheck != null) {
+            neighborCheck.cancel(false);
+        }
+    }
+}

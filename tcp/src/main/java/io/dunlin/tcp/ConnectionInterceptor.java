@@ -1,0 +1,69 @@
+package io.dunlin.tcp;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Intercepts connection attempts to any address, as a transparent proxy does, and holds each until its owner accepts or
+ * refuses it. Not thread-safe: confined to the thread that uses its {@link TcpStack}.
+ */
+final class ConnectionInterceptor {
+    private final TcpStack stack;
+    private final Consumer<TcpRequest> requests;
+    private final Map<FourTuple, TcpRequest> pending = new HashMap<>();
+
+    /**
+     * A placeholder listener, which every passive open requires. Its queue is discarded, because the owner already has
+     * each connection.
+     */
+    private final TcpListener listener;
+
+    ConnectionInterceptor(TcpStack stack, Consumer<TcpRequest> requests) {
+        this.stack = stack;
+        this.requests = requests;
+        this.listener = new TcpListener(stack, null, 0, Integer.MAX_VALUE, this::discardAccepted);
+    }
+
+    private void discardAccepted() {
+        var _ = listener.accept();
+    }
+
+    /** Processes a SYN that belongs to no connection. */
+    void onSyn(FourTuple ends, Segment syn) {
+        TcpRequest before = pending.get(ends);
+        if (before == null) {
+            var request = new TcpRequest(this, ends, syn);
+            pending.put(ends, request);
+            requests.accept(request);
+        } else {
+            before.renew(syn);
+        }
+    }
+
+    @Nullable
+    TcpConnection accept(TcpRequest request, Runnable changed) {
+        if (!remove(request)) {
+            return null;
+        }
+        TcpConnection connection = stack.acceptSyn(request.ends(), listener, request.syn());
+        connection.onChange(changed);
+        return connection;
+    }
+
+    void refuse(TcpRequest request) {
+        if (remove(request)) {
+            stack.refuse(request.ends(), request.syn());
+        }
+    }
+
+    /** Removes a request, and returns whether it was pending. */
+    boolean remove(TcpRequest request) {
+        return pending.remove(request.ends(), request);
+    }
+
+    void close() {
+        pending.clear();
+    }
+}

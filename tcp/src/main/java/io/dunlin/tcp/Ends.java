@@ -1,6 +1,0 @@
-package io.dunlin.tcp;
-
-import io.dunlin.vxlan.wire.IpAddress;
-
-/** The four-tuple that identifies a connection. */
-record Ends(IpAddress local, int localPort, IpAddress remote, int remotePort) {}

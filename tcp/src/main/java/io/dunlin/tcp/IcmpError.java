@@ -1,0 +1,90 @@
+package io.dunlin.tcp;
+
+import io.dunlin.vxlan.wire.IcmpHeader;
+import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.Ipv4Header;
+import io.dunlin.vxlan.wire.Ipv6Header;
+import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.UdpHeader;
+import org.jspecify.annotations.Nullable;
+
+/** An ICMP error that quotes the start of a packet sent by this host (RFC 792, RFC 4443). */
+final class IcmpError {
+    private static final int MIN_QUOTED_BYTES = 8;
+
+    private final Memory packet;
+    private final int at;
+    private final int inner;
+    private final int transport;
+
+    private IcmpError(Memory packet, int at, int inner, int transport) {
+        this.packet = packet;
+        this.at = at;
+        this.inner = inner;
+        this.transport = transport;
+    }
+
+    /**
+     * Parses an ICMP message.
+     *
+     * @param at the offset of the ICMP header
+     * @return the error, or null if the message is not an error or its quote is too short
+     */
+    static @Nullable IcmpError read(Memory packet, int at, int bytes) {
+        int inner = at + IcmpHeader.LENGTH;
+        if (!IcmpHeader.checkLength(bytes - at) || bytes - inner < Ipv4Header.LENGTH) {
+            return null;
+        }
+        boolean isIpv4 = IpHeader.version(packet, 0) == 4;
+        int type = IcmpHeader.type(packet, at);
+        boolean isError = isIpv4 ? type == IcmpHeader.UNREACHABLE : type < IcmpHeader.V6_FIRST_INFORMATIONAL;
+        int header = isIpv4 ? Ipv4Header.headerLength(packet, inner) : Ipv6Header.LENGTH;
+        int transport = inner + header;
+        return !isError
+                        || IpHeader.version(packet, inner) != (isIpv4 ? 4 : 6)
+                        || header < Ipv4Header.LENGTH
+                        || bytes - transport < MIN_QUOTED_BYTES
+                ? null
+                : new IcmpError(packet, at, inner, transport);
+    }
+
+    /** Returns the protocol of the quoted packet. */
+    int protocol() {
+        return Transport.protocol(packet, inner);
+    }
+
+    /** Returns the four-tuple of the quoted packet, whose source is the local side. */
+    FourTuple ends() {
+        return new FourTuple(
+                IpHeader.source(packet, inner),
+                packet.u16(transport + UdpHeader.SOURCE_PORT), // TCP and UDP have their ports at the same offsets.
+                IpHeader.destination(packet, inner),
+                packet.u16(transport + UdpHeader.DESTINATION_PORT));
+    }
+
+    /** Returns the offset of the quoted transport header, of which at least eight bytes are present. */
+    int transport() {
+        return transport;
+    }
+
+    /** Returns the failure that the error reports, or null if it reports that the packet was too big. */
+    @Nullable
+    TcpFailure reason() {
+        boolean isIpv4 = IpHeader.version(packet, 0) == 4;
+        int type = IcmpHeader.type(packet, at);
+        int code = IcmpHeader.code(packet, at);
+        boolean isTooBig = isIpv4 ? code == IcmpHeader.FRAGMENTATION_NEEDED : type == IcmpHeader.V6_TOO_BIG;
+        if (isTooBig) {
+            return null;
+        }
+        boolean isRefusal = code == (isIpv4 ? IcmpHeader.PORT_UNREACHABLE : IcmpHeader.V6_PORT_UNREACHABLE);
+        return isRefusal ? TcpFailure.REFUSED : TcpFailure.UNREACHABLE;
+    }
+
+    /** Returns the path MTU from a "packet too big" error. */
+    int mtu() {
+        return IpHeader.version(packet, 0) == 4
+                ? packet.u16(at + IcmpHeader.REST + 2)
+                : packet.i32(at + IcmpHeader.REST);
+    }
+}

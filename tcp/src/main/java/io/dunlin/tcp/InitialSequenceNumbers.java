@@ -1,0 +1,53 @@
+package io.dunlin.tcp;
+
+import io.dunlin.vxlan.wire.IpAddress;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.random.RandomGenerator;
+
+/**
+ * Generates initial sequence numbers and timestamp offsets. For a given four-tuple they increase with time, so that a
+ * new connection can be distinguished from one in TIME-WAIT (RFC 6191). They are unpredictable to third parties (RFC
+ * 6528, RFC 7323 section 5.4).
+ */
+final class InitialSequenceNumbers {
+    private static final int SECRET_BYTES = 32;
+    private static final int TUPLE_BYTES = 36;
+
+    /** The nanoseconds per increment of the initial sequence number. */
+    private static final int TICK = 4000;
+
+    private final byte[] secret = new byte[SECRET_BYTES];
+
+    InitialSequenceNumbers(RandomGenerator random) {
+        random.nextBytes(secret);
+    }
+
+    int next(FourTuple ends, long nowNanos) {
+        return (int) (nowNanos / TICK) + hash(ends).getInt(0);
+    }
+
+    /** Returns the offset that is added to the clock in all timestamps of a four-tuple. */
+    int timestampOffset(FourTuple ends) {
+        return hash(ends).getInt(Integer.BYTES);
+    }
+
+    private ByteBuffer hash(FourTuple ends) {
+        ByteBuffer text = ByteBuffer.allocate(TUPLE_BYTES + SECRET_BYTES);
+        put(text, ends.local());
+        put(text, ends.remote());
+        text.putShort((short) ends.localPort())
+                .putShort((short) ends.remotePort())
+                .put(secret);
+        try {
+            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.array()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is not available", e);
+        }
+    }
+
+    private static void put(ByteBuffer text, IpAddress address) {
+        text.putLong(address.high()).putLong(address.low());
+    }
+}

@@ -1,0 +1,117 @@
+package io.dunlin.tcp;
+
+import io.dunlin.vxlan.wire.TcpHeader;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The TCP options negotiated in the handshake: timestamps and window scaling (RFC 7323), and selective acknowledgments
+ * (RFC 2018).
+ */
+final class NegotiatedOptions {
+    private static final int WINDOW_SHIFT = 7; // Allows windows of up to 8 MB, in steps of 128 bytes.
+    private static final int TIMESTAMP_BYTES = 12;
+
+    /** After this time the peer's timestamp clock may have wrapped its sign bit (RFC 7323 section 5.5). */
+    private static final long TIMESTAMP_LIFETIME = TimeUnit.DAYS.toNanos(24);
+
+    private final int timestampOffset;
+
+    /** Whether the peer's SYN has been received. */
+    private boolean isKnown;
+
+    private boolean hasTimestamps;
+    private boolean isSackEnabled;
+    private boolean isScaled;
+    private int recentTimestamp;
+    private long recentTimestampAt;
+
+    NegotiatedOptions(int timestampOffset) {
+        this.timestampOffset = timestampOffset;
+    }
+
+    /** Records the options of the peer's SYN. */
+    void onSyn(SegmentOptions offered, long nowNanos) {
+        isKnown = true;
+        hasTimestamps = offered.hasTimestamps;
+        recentTimestamp = offered.timestamp;
+        recentTimestampAt = nowNanos;
+        isSackEnabled = offered.isSackPermitted;
+        isScaled = offered.windowShift >= 0;
+    }
+
+    boolean isKnown() {
+        return isKnown;
+    }
+
+    /** Returns whether selective acknowledgments (SACK) were negotiated. */
+    boolean isSackEnabled() {
+        return isSackEnabled;
+    }
+
+    /** Returns the scale factor of the windows that this side advertises. */
+    int windowShift() {
+        return isScaled ? WINDOW_SHIFT : 0;
+    }
+
+    /** Returns the length of the options present in every segment, in bytes. */
+    int bytes() {
+        return hasTimestamps ? TIMESTAMP_BYTES : 0;
+    }
+
+    /**
+     * Returns whether a segment fails the PAWS test: its timestamp is old, so it may predate a sequence number wrap
+     * (RFC 7323 section 5).
+     */
+    boolean isOutdated(Segment segment, long nowNanos) {
+        return hasTimestamps
+                && segment.options.hasTimestamps
+                && !segment.has(TcpHeader.FLAG_RST)
+                && Sequence.isBefore(segment.options.timestamp, recentTimestamp)
+                && nowNanos - recentTimestampAt <= TIMESTAMP_LIFETIME;
+    }
+
+    /** Updates TS.Recent from a segment that passed the PAWS test (RFC 7323 section 4.3). */
+    void updateTimestamp(Segment segment, int expected, long nowNanos) {
+        if (segment.options.hasTimestamps && !Sequence.isAfter(segment.sequence, expected)) {
+            recentTimestamp = segment.options.timestamp;
+            recentTimestampAt = nowNanos;
+        }
+    }
+
+    /** Writes the options that are present in every segment. */
+    void write(SegmentWriter writer, long nowNanos) {
+        if (hasTimestamps) {
+            writer.u8(TcpHeader.OPTION_NOP).u8(TcpHeader.OPTION_NOP);
+            writeTimestamps(writer, nowNanos);
+        }
+    }
+
+    /**
+     * Writes the options of a SYN. An initial SYN offers all supported options, and a SYN-ACK only those that the peer
+     * offered.
+     */
+    void writeSyn(SegmentWriter writer, int segment, long nowNanos) {
+        writer.u8(TcpHeader.OPTION_MSS).u8(4).u16(segment);
+        if (!isKnown || isSackEnabled) {
+            writer.u8(SegmentOptions.SACK_PERMITTED).u8(2);
+        } else {
+            writer.u8(TcpHeader.OPTION_NOP).u8(TcpHeader.OPTION_NOP);
+        }
+        if (!isKnown || hasTimestamps) {
+            writeTimestamps(writer, nowNanos);
+        } else {
+            writer.u8(TcpHeader.OPTION_NOP).u8(TcpHeader.OPTION_NOP);
+        }
+        if (!isKnown || isScaled) {
+            writer.u8(TcpHeader.OPTION_NOP)
+                    .u8(SegmentOptions.WINDOW_SCALE)
+                    .u8(3)
+                    .u8(WINDOW_SHIFT);
+        }
+    }
+
+    private void writeTimestamps(SegmentWriter writer, long nowNanos) {
+        int timestamp = (int) TimeUnit.NANOSECONDS.toMillis(nowNanos) + timestampOffset;
+        writer.u8(SegmentOptions.TIMESTAMPS).u8(10).i32(timestamp).i32(recentTimestamp);
+    }
+}

@@ -1,0 +1,344 @@
+package io.dunlin.tcp;
+
+import java.util.Arrays;
+
+/**
+ * The scoreboard of unacknowledged segments in sequence order, with the last send time and the state of each. Losses
+ * are detected by time (RACK, RFC 8985) and not by counting duplicate ACKs, which tolerates reordering.
+ */
+final class Scoreboard {
+    static final int SYN = 1;
+    static final int FIN = 2;
+
+    /** Marks a segment that was selectively acknowledged. */
+    private static final int SACKED = 4;
+
+    private static final int LOST = 8;
+
+    /** Marks a segment that was retransmitted. */
+    private static final int RETRANSMITTED = 16;
+
+    private static final int INITIAL_CAPACITY = 8;
+
+    private static final int[] NO_NUMBERS = {};
+    private static final long[] NO_TIMES = {};
+    private static final byte[] NO_MARKS = {};
+
+    private int[] start = NO_NUMBERS; // Parallel ring buffers whose length is a power of two, or 0.
+    private int[] end = NO_NUMBERS;
+    private long[] sent = NO_TIMES;
+    private byte[] marks = NO_MARKS;
+    private int first;
+    private int count;
+    private int inFlight;
+    private int lost;
+    private int sacked;
+
+    boolean isEmpty() {
+        return count == 0;
+    }
+
+    /** Returns the number of sequence numbers presumed to be in flight. */
+    int inFlight() {
+        return inFlight;
+    }
+
+    boolean hasLost() {
+        return lost > 0;
+    }
+
+    /** Returns the number of selectively acknowledged segments. */
+    int sackedCount() {
+        return sacked;
+    }
+
+    private int at(int index) {
+        return first + index & start.length - 1;
+    }
+
+    void add(int from, int to, int kind, long nowNanos) {
+        if (count == start.length) {
+            grow();
+        }
+        int at = at(count++);
+        start[at] = from;
+        end[at] = to;
+        sent[at] = nowNanos;
+        marks[at] = (byte) kind;
+        inFlight += to - from;
+    }
+
+    private void grow() {
+        int capacity = start.length;
+        if (capacity == 0) {
+            start = new int[INITIAL_CAPACITY];
+            end = new int[INITIAL_CAPACITY];
+            sent = new long[INITIAL_CAPACITY];
+            marks = new byte[INITIAL_CAPACITY];
+            return;
+        }
+        start = unrolled(start);
+        end = unrolled(end);
+        var times = new long[2 * capacity];
+        var flags = new byte[2 * capacity];
+        for (int i = 0; i < capacity; i++) {
+            times[i] = sent[first + i & capacity - 1];
+            flags[i] = marks[first + i & capacity - 1];
+        }
+        sent = times;
+        marks = flags;
+        first = 0;
+    }
+
+    /** Returns the number of tracked segments. */
+    int count() {
+        return count;
+    }
+
+    /** Returns the heap used by the rings, in bytes. */
+    int memory() {
+        return start.length * (2 * Integer.BYTES + Long.BYTES + 1);
+    }
+
+    /** Returns whether the rings are allocated but empty, and can therefore be released. */
+    boolean isSpare() {
+        return count == 0 && start.length > 0;
+    }
+
+    void release() {
+        start = NO_NUMBERS;
+        end = NO_NUMBERS;
+        sent = NO_TIMES;
+        marks = NO_MARKS;
+        first = 0;
+    }
+
+    private int[] unrolled(int[] ring) {
+        int[] larger = Arrays.copyOf(Arrays.copyOfRange(ring, first, ring.length), 2 * ring.length);
+        System.arraycopy(ring, 0, larger, ring.length - first, first);
+        return larger;
+    }
+
+    /** Returns the index of the first segment that is marked lost and awaits retransmission, or -1 if there is none. */
+    int firstLost() {
+        for (int i = 0; lost > 0 && i < count; i++) {
+            if ((marks[at(i)] & LOST) != 0) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /** Returns the index of the last segment that was not selectively acknowledged, or -1 if there is none. */
+    int last() {
+        for (int i = count - 1; i >= 0; i--) {
+            if ((marks[at(i)] & SACKED) == 0) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    int start(int index) {
+        return start[at(index)];
+    }
+
+    int end(int index) {
+        return end[at(index)];
+    }
+
+    /** Returns the kind of a segment: {@link #SYN}, {@link #FIN}, or 0 for data. */
+    int kind(int index) {
+        return marks[at(index)] & (SYN | FIN);
+    }
+
+    void markRetransmitted(int index, long nowNanos) {
+        int at = at(index);
+        if ((marks[at] & LOST) != 0) {
+            marks[at] &= ~LOST;
+            lost--;
+            inFlight += end[at] - start[at];
+        }
+        marks[at] |= RETRANSMITTED;
+        sent[at] = nowNanos;
+    }
+
+    /** Processes a cumulative acknowledgment of everything before {@code next}. */
+    void acknowledge(int next, long nowNanos, long minRtt, Delivery delivery) {
+        while (count > 0 && !Sequence.isAfter(end[first], next)) {
+            if ((marks[first] & SACKED) != 0) {
+                sacked--;
+            } else {
+                deliver(first, nowNanos, minRtt, delivery);
+            }
+            first = first + 1 & start.length - 1;
+            count--;
+        }
+        if (count > 0 && Sequence.isAfter(next, start[first])) {
+            int part = next - start[first];
+            start[first] = next;
+            if ((marks[first] & (SACKED | LOST)) == 0) {
+                inFlight -= part;
+            }
+            delivery.bytes += part;
+        }
+    }
+
+    /**
+     * Processes the SACK blocks of a segment (RFC 2018).
+     *
+     * @param next the next sequence number to send
+     * @return whether the first block reports a duplicate (D-SACK, RFC 2883)
+     */
+    boolean acknowledge(
+            SegmentOptions options, int unacknowledged, int next, long nowNanos, long minRtt, Delivery delivery) {
+        boolean isDuplicate = false;
+        for (int i = 0; i < options.blocks; i++) {
+            int left = options.left[i];
+            int right = options.right[i];
+            if (Sequence.isBefore(left, unacknowledged)) {
+                isDuplicate |= i == 0;
+            } else if (Sequence.isBefore(left, right) && !Sequence.isAfter(right, next)) {
+                acknowledge(left, right, nowNanos, minRtt, delivery);
+            }
+        }
+        return isDuplicate;
+    }
+
+    /** Marks the segments that lie entirely within a SACK block as delivered. */
+    private void acknowledge(int left, int right, long nowNanos, long minRtt, Delivery delivery) {
+        for (int i = 0; i < count; i++) {
+            int at = at(i);
+            if (!Sequence.isBefore(start[at], right)) {
+                return;
+            }
+            if ((marks[at] & SACKED) == 0 && !Sequence.isBefore(start[at], left) && !Sequence.isAfter(end[at], right)) {
+                deliver(at, nowNanos, minRtt, delivery);
+                marks[at] |= SACKED;
+                sacked++;
+            }
+        }
+    }
+
+    private void deliver(int at, long nowNanos, long minRtt, Delivery delivery) {
+        int bytes = end[at] - start[at];
+        delivery.bytes += bytes;
+        if ((marks[at] & LOST) != 0) {
+            marks[at] &= ~LOST;
+            lost--;
+        } else {
+            inFlight -= bytes;
+        }
+        long time = nowNanos - sent[at];
+        boolean isOriginal = (marks[at] & RETRANSMITTED) == 0;
+        if (!isOriginal && time < minRtt) {
+            return; // The ACK must be for an earlier transmission (RFC 8985 section 6.2).
+        }
+        if (isOriginal) {
+            delivery.rttSample = Math.max(1, time);
+            delivery.isReordered |= Sequence.isBefore(end[at], delivery.highest);
+        }
+        delivery.highest = Sequence.later(end[at], delivery.highest);
+        if (isNewer(sent[at], end[at], delivery)) {
+            delivery.newestSent = sent[at];
+            delivery.newestEnd = end[at];
+        }
+    }
+
+    private static boolean isNewer(long sent, int end, Delivery delivery) {
+        return sent > delivery.newestSent || sent == delivery.newestSent && Sequence.isAfter(end, delivery.newestEnd);
+    }
+
+    /**
+     * Marks a segment as lost if a segment sent after it has been delivered and its own acknowledgment is overdue.
+     *
+     * @param lossDelay the time after transmission at which a segment is overdue, in nanoseconds
+     * @return the delay after which to check again, or 0 if no segment is pending
+     */
+    long findLost(Delivery newest, long lossDelay, long nowNanos) {
+        long wait = 0;
+        for (int i = 0; i < count; i++) {
+            int at = at(i);
+            if ((marks[at] & (SACKED | LOST)) != 0) {
+                continue;
+            }
+            if (isNewer(sent[at], end[at], newest)) {
+                if ((marks[at] & RETRANSMITTED) == 0) {
+                    // The following segments were sent even later, or are examined once they reach the front.
+                    return wait;
+                }
+                continue;
+            }
+            long left = sent[at] + lossDelay - nowNanos;
+            if (left <= 0) {
+                markLost(at);
+            } else {
+                wait = Math.max(wait, left);
+            }
+        }
+        return wait;
+    }
+
+    private void markLost(int at) {
+        marks[at] |= LOST;
+        lost++;
+        inFlight -= end[at] - start[at];
+    }
+
+    /** Marks every segment that was not selectively acknowledged as lost. */
+    void markAllLost() {
+        for (int i = 0; i < count; i++) {
+            int at = at(i);
+            if ((marks[at] & (SACKED | LOST)) == 0) {
+                markLost(at);
+            }
+        }
+    }
+
+    /**
+     * Returns whether the receiver has reneged: the first segment was selectively acknowledged, but the cumulative ACK
+     * does not cover it.
+     */
+    boolean hasReneged() {
+        return count > 0 && (marks[first] & SACKED) != 0;
+    }
+
+    /** Splits the outstanding data into smaller segments, and marks them all for retransmission. */
+    void resegment(int next, int segment, long nowNanos) {
+        if (count == 0) {
+            return;
+        }
+        int from = start[first];
+        boolean hasFin = kind(count - 1) == FIN;
+        int dataEnd = hasFin ? next - 1 : next;
+        clear();
+        while (Sequence.isBefore(from, dataEnd)) {
+            int to = from + Math.min(segment, dataEnd - from);
+            add(from, to, 0, nowNanos);
+            from = to;
+        }
+        if (hasFin) {
+            add(dataEnd, next, FIN, nowNanos);
+        }
+        markAllLost();
+    }
+
+    void clear() {
+        count = 0;
+        inFlight = 0;
+        lost = 0;
+        sacked = 0;
+    }
+
+    /** Clears all SACK marks, because a receiver may discard selectively acknowledged data (RFC 2018 section 8). */
+    void clearSacked() {
+        for (int i = 0; i < count; i++) {
+            int at = at(i);
+            if ((marks[at] & SACKED) != 0) {
+                marks[at] &= ~SACKED;
+                inFlight += end[at] - start[at];
+            }
+        }
+        sacked = 0;
+    }
+}

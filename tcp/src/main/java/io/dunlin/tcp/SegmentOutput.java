@@ -1,0 +1,102 @@
+package io.dunlin.tcp;
+
+import io.dunlin.vxlan.wire.Ecn;
+import io.dunlin.vxlan.wire.TcpHeader;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the segments of a connection, and adds the current acknowledgment, window and options to each. */
+final class SegmentOutput {
+    private static final int MAX_SACK_BLOCKS = 3;
+    private static final int BLOCK_BYTES = 8;
+
+    private final TcpStack stack;
+    private final FourTuple ends;
+    private final NegotiatedOptions extensions;
+    private final Receiver receiver;
+    private final EcnState marks;
+
+    SegmentOutput(TcpStack stack, FourTuple ends, NegotiatedOptions extensions, Receiver receiver, EcnState marks) {
+        this.stack = stack;
+        this.ends = ends;
+        this.extensions = extensions;
+        this.receiver = receiver;
+        this.marks = marks;
+    }
+
+    /** Sends a SYN, or a SYN-ACK if the peer's SYN has been received. */
+    void sendSyn(int sequence) {
+        boolean isSynAck = extensions.isKnown();
+        SegmentWriter writer = stack.writer().begin(ends);
+        extensions.writeSyn(writer, stack.segment(ends), stack.now());
+        int flags = TcpHeader.FLAG_SYN | (isSynAck ? TcpHeader.FLAG_ACK : 0) | marks.offer(isSynAck);
+        int window = isSynAck ? receiver.advertiseWindow(true) : receiver.initialWindow();
+        writer.send(ends, flags, sequence, isSynAck ? receiver.committed() : 0, window, TcpStack.NO_DATA, 0, 0);
+    }
+
+    /** Sends a segment without data. */
+    void send(int flags, int sequence) {
+        send(flags, sequence, TcpStack.NO_DATA, 0, 0);
+    }
+
+    /** Returns how many segments can currently be sent as one packet, or 0 if data must wait. */
+    int segments() {
+        return stack.outlet().segments();
+    }
+
+    /**
+     * Sends new data as one or more segments.
+     *
+     * @param offset the offset of the data in the buffer
+     * @param segment the maximum segment size, in bytes
+     */
+    void sendNew(int flags, int sequence, SendBuffer buffer, int offset, int bytes, int segment) {
+        int ecn = marks.isEnabled() ? Ecn.ECT_0 : Ecn.NOT_ECT;
+        send(flags | marks.flags(true), ecn, sequence, buffer, offset, bytes, segment);
+    }
+
+    /** Sends a retransmission or a segment without data. */
+    void send(int flags, int sequence, SendBuffer buffer, int offset, int bytes) {
+        send(flags | marks.flags(false), Ecn.NOT_ECT, sequence, buffer, offset, bytes, bytes);
+    }
+
+    private void send(int flags, int ecn, int sequence, SendBuffer buffer, int offset, int bytes, int segment) {
+        SegmentWriter writer = stack.writer().begin(ends).ecn(ecn);
+        extensions.write(writer, stack.now());
+        // SACK blocks above withheld data would make the peer consider that data lost.
+        if (extensions.isSackEnabled() && bytes == 0 && !receiver.isWithholding()) {
+            addSackBlocks(writer);
+        }
+        writer.send(
+                ends,
+                flags,
+                sequence,
+                receiver.committed(),
+                receiver.advertiseWindow(false),
+                buffer,
+                offset,
+                bytes,
+                segment);
+    }
+
+    /** Adds SACK blocks for duplicate data (D-SACK, RFC 2883) and for out-of-order data. */
+    private void addSackBlocks(SegmentWriter writer) {
+        @Nullable OutOfOrderRanges gaps = receiver.gaps();
+        int duplicates = receiver.duplicateLeft() == receiver.duplicateRight() ? 0 : 1;
+        int blocks = Math.min(MAX_SACK_BLOCKS, duplicates + (gaps == null ? 0 : gaps.count()));
+        if (blocks == 0) {
+            return;
+        }
+        writer.u8(TcpHeader.OPTION_NOP)
+                .u8(TcpHeader.OPTION_NOP)
+                .u8(SegmentOptions.SACK)
+                .u8(2 + BLOCK_BYTES * blocks);
+        if (duplicates > 0) {
+            writer.i32(receiver.duplicateLeft()).i32(receiver.duplicateRight());
+            receiver.clearDuplicate();
+        }
+        for (int i = 0; gaps != null && i < blocks - duplicates; i++) {
+            int at = gaps.sackOrder(i);
+            writer.i32(gaps.left(at)).i32(gaps.right(at));
+        }
+    }
+}

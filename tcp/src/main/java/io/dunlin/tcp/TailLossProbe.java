@@ -1,0 +1,50 @@
+package io.dunlin.tcp;
+
+/**
+ * The state of a tail loss probe, an extra segment that elicits an ACK when the last segments may have been lost (RFC
+ * 8985 section 7).
+ */
+final class TailLossProbe {
+    private boolean isInFlight;
+    private boolean isRetransmission;
+    private int end;
+
+    boolean isInFlight() {
+        return isInFlight;
+    }
+
+    /**
+     * Records that a probe was sent.
+     *
+     * @param isRetransmission whether the probe is a retransmission
+     * @param end the end sequence number of all data sent
+     */
+    void sent(boolean isRetransmission, int end) {
+        isInFlight = true;
+        this.isRetransmission = isRetransmission;
+        this.end = end;
+    }
+
+    void reset() {
+        isInFlight = false;
+    }
+
+    /**
+     * Processes an acknowledgment, and returns whether the probe repaired a loss (RFC 8985 section 7.4.2).
+     *
+     * @param isNew whether it acknowledges new data
+     * @param isDuplicate whether it has a D-SACK block
+     * @param blocks the number of its SACK blocks
+     */
+    boolean hasRepairedLoss(int acknowledged, boolean isNew, boolean isDuplicate, int blocks) {
+        if (!isInFlight || Sequence.isBefore(acknowledged, end)) {
+            return false;
+        }
+        boolean isNothingLost = !isRetransmission || isDuplicate || acknowledged == end && !isNew && blocks == 0;
+        if (!isNothingLost && acknowledged == end) {
+            return false; // The next acknowledgment will show whether the original arrived too.
+        }
+        isInFlight = false;
+        return !isNothingLost;
+    }
+}

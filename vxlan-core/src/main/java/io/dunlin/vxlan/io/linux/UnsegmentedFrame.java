@@ -1,0 +1,34 @@
+package io.dunlin.vxlan.io.linux;
+
+import io.dunlin.vxlan.wire.EthernetHeader;
+import io.dunlin.vxlan.wire.Ipv4Header;
+import io.dunlin.vxlan.wire.Ipv6Header;
+import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.VxlanHeader;
+
+/**
+ * Distinguishes coalesced datagrams from a single frame that was never segmented. Linux reports a UDP_GRO segment size
+ * for both: its VXLAN device sends a UDP GSO packet over a veth unsegmented, and the size then refers to the inner
+ * datagrams ({@code udp_cmsg_recv} in include/linux/udp.h checks only SKB_GSO_UDP_L4).
+ */
+final class UnsegmentedFrame {
+    private static final int BEFORE_IP = VxlanHeader.LENGTH + EthernetHeader.LENGTH;
+
+    private UnsegmentedFrame() {}
+
+    /**
+     * Returns whether the {@code bytes} received bytes are a single VXLAN frame, according to the inner IP length
+     * field.
+     */
+    static boolean is(Memory memory, int at, int bytes) {
+        int ip = at + BEFORE_IP;
+        int packet = bytes - BEFORE_IP;
+        return packet >= Ipv6Header.LENGTH
+                && (VxlanHeader.flags(memory, at) & VxlanHeader.FLAG_VNI) != 0
+                && switch (EthernetHeader.type(memory, at + VxlanHeader.LENGTH)) {
+                    case EthernetHeader.TYPE_IPV4 -> Ipv4Header.totalLength(memory, ip) == packet;
+                    case EthernetHeader.TYPE_IPV6 -> Ipv6Header.payloadLength(memory, ip) == packet - Ipv6Header.LENGTH;
+                    default -> false;
+                };
+    }
+}
